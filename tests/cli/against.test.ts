@@ -93,7 +93,9 @@ test('the reference is only read, also through a shared balancer and as a neighb
   );
 
   const requestsTo = (urls: readonly URL[]): readonly string[] =>
-    uniq(urls.flatMap(({ origin }) => proxy.asked.filter((line) => line.includes(`${origin}/`)).map((line) => line.replace(origin, ''))));
+    uniq(
+      urls.flatMap(({ origin }) => proxy.requests.filter((line) => line.includes(`${origin}/`)).map((line) => line.replace(origin, ''))),
+    );
   const paths = ['/', '/api/autoselect', '/api/models', '/api/rotations', '/api/v1/providers', '/health', '/version'];
   expect(requestsTo(blueUrls).toSorted()).toEqual(paths.map((path) => `GET ${path}`));
   expect(requestsTo(greenUrls)).toContainEqual(expect.stringMatching(/^POST .*chat\/completions$/));

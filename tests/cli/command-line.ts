@@ -7,7 +7,7 @@ import { TINY_TOKEN } from './tiny-node.js';
 
 const tool = fileURLToPath(new URL('../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 
-export interface Ran {
+export interface CommandOutput {
   readonly exitCode: number | undefined;
   readonly stdout: string;
   readonly stderr: string;
@@ -18,9 +18,9 @@ export interface Workspace extends AsyncDisposable {
   readonly folder: string;
   write(name: string, text: string): Promise<string>;
   /** Runs the built command line as a child process. */
-  run(...words: readonly string[]): Promise<Ran>;
+  run(...words: readonly string[]): Promise<CommandOutput>;
   /** Runs the command line with additional environment variables. */
-  runWith(env: Readonly<Record<string, string>>, ...words: readonly string[]): Promise<Ran>;
+  runWith(env: Readonly<Record<string, string>>, ...words: readonly string[]): Promise<CommandOutput>;
 }
 
 export async function aWorkspace(): Promise<Workspace> {

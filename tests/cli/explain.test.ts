@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { listPages } from '../../packages/aisbf-check/src/cli/explain/list-pages.js';
 import { allPages } from '../../packages/aisbf-check/src/cli/explain/pages.js';
-import { answer } from '../../packages/aisbf-check/src/cli/explain/run.js';
+import { resolveQuery } from '../../packages/aisbf-check/src/cli/explain/run.js';
 import { symptomRows } from '../../packages/aisbf-check/src/cli/explain/symptom-pages.js';
 import { UsageError } from '../../packages/aisbf-check/src/cli/process/exit-codes.js';
 import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
@@ -10,7 +10,7 @@ import { aWorkspace } from './command-line.js';
 
 const pages = allPages();
 const idsFor = async (query: string): Promise<readonly string[]> => {
-  const found = await answer(query, pages);
+  const found = await resolveQuery(query, pages);
   return ('nearest' in found ? found.nearest : found.pages).map(({ id }) => id);
 };
 
@@ -60,7 +60,7 @@ describe('an unknown page is rejected with a short suggestion', () => {
     ['node-on-databases', 'node-on-other-database'],
     ['xyzzyplugh', 'aisbf-check explain lists all pages'],
   ])('%s', async (query, said) => {
-    const refusal = await answer(query, pages).catch((error: unknown) => error);
+    const refusal = await resolveQuery(query, pages).catch((error: unknown) => error);
     expect(refusal).toBeInstanceOf(UsageError);
     expect(String(refusal)).toContain(said);
     expect(String(refusal).length).toBeLessThan(420);
@@ -116,7 +116,7 @@ describe('the command', () => {
   test.each(symptomRows.map(({ symptom }) => symptom))(
     'the page of "%s" names a few findings and faults, and says how to list the others',
     async (symptom) => {
-      const found = await answer(symptom, pages);
+      const found = await resolveQuery(symptom, pages);
       const text = 'nearest' in found ? '' : (found.pages[0]?.text ?? '');
       const named = [...text.matchAll(/^- `([\w-]+)`/gm)].map(([, id]) => id);
       expect(named).toHaveLength(5);

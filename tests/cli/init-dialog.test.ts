@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { InitAnswers } from '../../packages/aisbf-check/src/cli/init/answers.js';
 import { clusterText } from '../../packages/aisbf-check/src/cli/init/cluster-text.js';
 import { Cancelled, type Dialog } from '../../packages/aisbf-check/src/cli/init/dialog.js';
-import { lookAt } from '../../packages/aisbf-check/src/cli/init/discovery/discover-cluster.js';
-import { problemOf } from '../../packages/aisbf-check/src/cli/init/draft-cluster.js';
-import { journey } from '../../packages/aisbf-check/src/cli/init/journey.js';
+import { createDiscovery } from '../../packages/aisbf-check/src/cli/init/discovery/discover-cluster.js';
+import { draftProblem } from '../../packages/aisbf-check/src/cli/init/draft-cluster.js';
+import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/journey.js';
 import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
@@ -69,12 +69,12 @@ function scripted(script: readonly (readonly [part: string, ...answers: string[]
 }
 
 const run = (script: Script, env: Readonly<Record<string, string>> = ENV, kept: (answers: InitAnswers) => void = () => undefined) =>
-  journey(
+  runInitDialog(
     {
       dialog: script.dialog,
-      discovery: lookAt(env, new AbortController().signal, { file: FILE, caFiles: [] }),
+      discovery: createDiscovery(env, new AbortController().signal, { file: FILE, caFiles: [] }),
       isSet: (name) => (env[name] ?? '') !== '',
-      problemOf: (answers) => problemOf(answers, env, FILE),
+      problemOf: (answers) => draftProblem(answers, env, FILE),
     },
     kept,
   );
@@ -201,7 +201,7 @@ test('a user named ops does not clash with the identity of the global token', ()
     user: { username: 'ops', token: 'U' },
     routes: ['p/m'],
   };
-  expect(problemOf(answers, {}, FILE)).toBeUndefined();
+  expect(draftProblem(answers, {}, FILE)).toBeUndefined();
 });
 
 test("with only a user's token, offers the routes that the nodes list and preselects none", async () => {
@@ -215,5 +215,5 @@ test("with only a user's token, offers the routes that the nodes list and presel
   const answers = await run(script, { ALICE_TOKEN: USER.token });
   expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation:support');
   expect(answers.routes).toEqual([]);
-  expect(problemOf({ ...answers, routes: ['rotation:support'] }, {}, FILE)).toBeUndefined();
+  expect(draftProblem({ ...answers, routes: ['rotation:support'] }, {}, FILE)).toBeUndefined();
 });

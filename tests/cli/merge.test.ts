@@ -3,10 +3,10 @@ import { allChecks, assessOnItsDay } from 'aisbf-check';
 import { expect, test } from 'vitest';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type Ran } from './command-line.js';
+import { aWorkspace, type CommandOutput } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
-const documentOf = ({ stdout }: Ran) => documentSchema.parse(JSON.parse(stdout));
+const documentOf = ({ stdout }: CommandOutput) => documentSchema.parse(JSON.parse(stdout));
 const routes = ['m1', 'm2'].map((model) => `{ id: ${model}, model: p/${model}, identities: [ops] }`).join(', ');
 
 test('the merged records of shards give the same results as an unsharded run', async () => {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Document } from '../../packages/aisbf-check/src/report/document.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type Ran, type Workspace } from './command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 const EXAMPLE = readFileSync(new URL('../../docs/examples/checks/no-server-banner.ts', import.meta.url), 'utf8');
 
-const documentOf = ({ stdout }: Ran): Document => documentSchema.parse(JSON.parse(stdout));
+const documentOf = ({ stdout }: CommandOutput): Document => documentSchema.parse(JSON.parse(stdout));
 const casesOf = (document: Document) => document.checks.find(({ id }) => id === 'no-server-banner')?.cells;
 
 async function prepare(place: Workspace): Promise<AsyncDisposable> {

@@ -51,7 +51,7 @@ describe('a declared proxy', () => {
 
     const run = await place.runWith(env, ...DIAGNOSE);
     expect(run.stdout).toContain(`\nproxy  ${line}\n`);
-    expect(proxy.asked.some((asked) => asked.startsWith(`GET ${NODES[1]}`))).toBe(true);
+    expect(proxy.requests.some((asked) => asked.startsWith(`GET ${NODES[1]}`))).toBe(true);
 
     const record = await readFile(join(place.folder, 'run.ndjson'), 'utf8');
     expect(JSON.parse(record.split('\n')[0] ?? '')).toMatchObject({ cluster: { proxy: { http: { url: proxy.url } } } });
@@ -94,7 +94,7 @@ describe('a declared proxy', () => {
     const env = { HTTP_PROXY: proxy.url };
     const plan = await place.runWith(env, 'diagnose', '--plan', '--proxy', 'env');
     expect(plan.stdout).toContain(`proxy: ${proxy.url} (--proxy env) for node-1, node-2`);
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
     const run = await place.runWith(env, ...DIAGNOSE, '--proxy', 'env', '--json');
     expect(documentSchema.parse(JSON.parse(run.stdout))).toMatchObject({ findings: [], proxy: { declaredBy: '--proxy', source: 'env' } });
     const gate = await place.run('gate', '--check', 'node-health', '--proxy', proxy.url, '--json');
@@ -115,7 +115,7 @@ describe('a declared proxy', () => {
     );
     const run = await place.run('diagnose', '--check', 'node-health,tls', '--json');
     // The nodes do not use TLS, so the tunnel opens and the handshake inside it fails.
-    expect(new Set(behind.proxy.asked)).toEqual(new Set(HOSTS.map((host) => `CONNECT ${host}:17765`)));
+    expect(new Set(behind.proxy.requests)).toEqual(new Set(HOSTS.map((host) => `CONNECT ${host}:17765`)));
     const { findings } = documentSchema.parse(JSON.parse(run.stdout));
     expect(findings.length).toBeGreaterThan(0);
     expect(findings.map(({ id }) => id)).not.toContain('proxy-fails');
@@ -158,7 +158,7 @@ describe('a declared proxy', () => {
     const [url = ''] = NODES;
     const verify = (...more: readonly string[]) => place.run('contract', 'verify', '--url', url, '--token', TINY_TOKEN, ...more);
     await verify('--proxy', behind.proxy.url);
-    expect(new Set(behind.proxy.asked)).toEqual(new Set([`CONNECT ${HOSTS[0]}:17765`]));
+    expect(new Set(behind.proxy.requests)).toEqual(new Set([`CONNECT ${HOSTS[0]}:17765`]));
     expect(behind.nodes[0].requests.length).toBeGreaterThan(0);
     const failed = await verify('--proxy', CLOSED_URL);
     expect(failed.stderr).toMatch(/^Failed to reach http:\/\/node-1\.example\.test:17765 through the proxy http:\/\/127\.0\.0\.1:9: /);
@@ -190,7 +190,7 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
     await place.runWith(env, ...DIAGNOSE);
     await place.runWith(env, 'contract', 'verify', '--url', node.url, '--token', TINY_TOKEN);
     await place.runWith(env, 'init', 'other.yaml', '--from', node.url);
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
     expect(node.requests.length).toBeGreaterThan(0);
   });
 
@@ -198,11 +198,11 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
     await using here = await beside();
     const { proxy, place, env } = here;
     await place.runWith({ ...env, NO_PROXY: `elsewhere.example,${own}` }, ...DIAGNOSE, '--proxy', 'env');
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
     const exempt = await place.runWith({ ...env, NO_PROXY: `${own}/24` }, 'doctor', '--proxy', 'env');
     expect(exempt.stdout).toMatch(/– proxy +the declared proxy \(--proxy env\) applies to no target; directly: node-1/);
     await place.runWith({ ...env, NO_PROXY: 'elsewhere.example' }, ...DIAGNOSE, '--proxy', 'env');
-    expect(proxy.asked.length).toBeGreaterThan(0);
+    expect(proxy.requests.length).toBeGreaterThan(0);
   });
 
   it('never apply to loopback addresses', async () => {
@@ -212,7 +212,7 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
     await place.write('loopback.yaml', fileOf([loopback.url]));
     const run = await place.runWith(env, ...DIAGNOSE, '--cluster', 'loopback.yaml', '--proxy', 'env');
     expect(run.stdout).toMatch(/^proxy {2}the declared proxy \(--proxy env\) applies to no target; directly: node-1$/m);
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
     expect(loopback.requests.length).toBeGreaterThan(0);
   });
 });

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type Ran, type Workspace } from './command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from './command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from './tiny-node.js';
 
-const documentOf = ({ stdout }: Ran) => documentSchema.parse(JSON.parse(stdout));
+const documentOf = ({ stdout }: CommandOutput) => documentSchema.parse(JSON.parse(stdout));
 
 function everythingIn(place: Workspace): string {
   const files = readdirSync(place.folder, { recursive: true, encoding: 'utf8', withFileTypes: true }).filter((entry) => entry.isFile());
@@ -190,7 +190,7 @@ test('Ctrl-C ends the run, closes the record and still prints the report', async
     if (line.includes(' test cases, at most ')) child.kill('SIGINT');
   }
   const { exitCode, stdout, stderr } = await child;
-  const ran: Ran = { exitCode, stdout, stderr };
+  const ran: CommandOutput = { exitCode, stdout, stderr };
   expect(documentOf(ran).verdict).not.toBe('pass');
   expect(ran.exitCode).toBe(documentOf(ran).exitCode);
   expect(readFileSync(join(place.folder, 'r.ndjson'), 'utf8')).toContain('"interrupted"');

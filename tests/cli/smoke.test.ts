@@ -3,18 +3,18 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type Ran, type Workspace } from './command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from './command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
 
 let workspace: Workspace;
 let healthyNodes: readonly TinyNode[];
 let brokenNode: TinyNode;
-let healthyRun: Ran;
-let brokenRun: Ran;
+let healthyRun: CommandOutput;
+let brokenRun: CommandOutput;
 
 const read = (name: string): Promise<string> => readFile(join(workspace.folder, name), 'utf8');
-const documentOf = ({ stdout }: Ran) => documentSchema.parse(JSON.parse(stdout));
-const suspectsOf = (ran: Ran) => documentOf(ran).findings[0]?.culprits;
+const documentOf = ({ stdout }: CommandOutput) => documentSchema.parse(JSON.parse(stdout));
+const suspectsOf = (ran: CommandOutput) => documentOf(ran).findings[0]?.culprits;
 const naming = (text: string) => expect.stringContaining(text);
 const NODE_3 = { factor: 'node', level: 'n3' };
 

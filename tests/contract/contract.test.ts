@@ -4,7 +4,7 @@ import { startLab } from '../../packages/lab/src/start-lab.js';
 import { oneAtATime } from '../lab/released/machine-lock.js';
 import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { brokenKinds, type Kind, kindName, kinds } from './support/kinds.js';
-import { restingRotation, withSpares } from './support/spares.js';
+import { rotationWithSpare, withSpares } from './support/spares.js';
 import { Subject } from './support/subject.js';
 import { authContract } from './topics/auth.js';
 import { cacheContract } from './topics/cache.js';
@@ -54,9 +54,9 @@ const withMore = (setup: NodeSetup): NodeSetup => ({
   rotations: {
     ...setup.rotations,
     ...rotation('contract-turns', 'alpha', 'beta', 'gamma'),
-    ...restingRotation('rests-by-error', 'alpha'),
-    ...restingRotation('rests-refused', 'alpha'),
-    ...restingRotation('rests-alone'),
+    ...rotationWithSpare('rests-by-error', 'alpha'),
+    ...rotationWithSpare('rests-refused', 'alpha'),
+    ...rotationWithSpare('rests-alone'),
     ...notifying('contract-notifies', 'alpha', 'gamma'),
   },
 });

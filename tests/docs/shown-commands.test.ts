@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, test } from 'vitest';
-import { drawn, sampleText } from '../support/sample.js';
+import { drawSample, sampleText } from '../support/sample.js';
 import { scenarioSeed } from '../support/scenario-seed.js';
 import { runShown } from './support/run-shown.js';
 import { missingLines, type ShownCommand, shownCommands, withOutputs } from './support/shown-commands.js';
@@ -53,7 +53,7 @@ describe.skipIf(lacking.length > 0).each(['docs/playbook.md', 'docs/fleet.md', '
   it('has shown commands', () => expect(shown.length).toBeGreaterThan(0));
 
   const labs = [...new Set(shown.map(labOf))];
-  const taken = writes ? labs : drawn(labs, SAMPLE, seed);
+  const taken = writes ? labs : drawSample(labs, SAMPLE, seed);
 
   test.each(taken)(`%s (${sampleText(taken.length, labs.length, seed)})`, { timeout: TIMEOUT_MS }, async (lab) => {
     const commands = shown.filter((command) => labOf(command) === lab);

@@ -5,7 +5,7 @@ import { Ajv2019 } from 'ajv/dist/2019.js';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { byHandAddresses, byHandSpec, inside, SUBNET } from '../../packages/lab/src/by-hand/addresses.js';
+import { byHandAddresses, byHandSpec, composeStoreAddresses, SUBNET } from '../../packages/lab/src/by-hand/addresses.js';
 import { balancerPrograms } from '../../packages/lab/src/docker/balancer-config.js';
 import { NODE_PORT } from '../../packages/lab/src/docker/docker-node.js';
 import { imageVariable, PUBLIC_IMAGES, type Role } from '../../packages/lab/src/docker/images.js';
@@ -96,8 +96,8 @@ describe('docker/compose.yaml', () => {
   it('publishes ports on loopback, at the addresses in its cluster file', () => {
     expect(service('balancer').ports).toEqual([publishedAt(addresses.entry, 80)]);
     for (const { id } of nodes) expect(service(id).ports).toEqual([publishedAt(addresses.nodes[id] ?? '', NODE_PORT)]);
-    expect(service('mysql').ports).toEqual([`${addresses.mysql.host}:${addresses.mysql.port}:${inside.mysql.port}`]);
-    expect(service('redis').ports).toEqual([`${addresses.redis.host}:${addresses.redis.port}:${inside.redis.port}`]);
+    expect(service('mysql').ports).toEqual([`${addresses.mysql.host}:${addresses.mysql.port}:${composeStoreAddresses.mysql.port}`]);
+    expect(service('redis').ports).toEqual([`${addresses.redis.host}:${addresses.redis.port}:${composeStoreAddresses.redis.port}`]);
     const ports = Object.values(services).flatMap((one) => one.ports);
     expect(ports.every((port) => port.startsWith('127.0.0.1:'))).toBe(true);
   });

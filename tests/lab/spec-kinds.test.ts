@@ -11,7 +11,7 @@ import { writeLabClusterFile } from '../../packages/lab/src/user-files/lab-clust
 import { planLabFor } from '../../packages/lab/src/user-files/user-lab.js';
 import { runUntilNotBusy } from '../diagnosis/clusters/diagnose-lab.js';
 import { withFault } from '../support/with-fault.js';
-import { realSent } from './released/released.js';
+import { usesReleasedNodes } from './released/released.js';
 
 const path = join(import.meta.dirname, '../../fixtures/spec-kinds/aisbf-check.yaml');
 const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
@@ -37,7 +37,7 @@ const WITHOUT_AUTHENTICATION: readonly Failure[] = [
 
 let lab: Lab;
 beforeAll(async () => {
-  lab = await startLab({ ...planLabFor(userFile.cluster).options, engine: 'native', nodeKind: realSent ? 'real' : 'fake' });
+  lab = await startLab({ ...planLabFor(userFile.cluster).options, engine: 'native', nodeKind: usesReleasedNodes ? 'real' : 'fake' });
 });
 afterAll(() => lab.stop());
 

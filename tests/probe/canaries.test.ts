@@ -7,7 +7,7 @@ import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluste
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
-import { runBatch } from '../../packages/aisbf-check/src/probe/scheduler/send-batch.js';
+import { sendBatch } from '../../packages/aisbf-check/src/probe/scheduler/send-batch.js';
 import { Session } from '../../packages/aisbf-check/src/probe/session.js';
 import {
   checkSending,
@@ -81,9 +81,9 @@ test('a session that is closed early, as after a crash of the run, removes its r
   const cluster = clusterAt(server.url);
   const run = { seed: 'seed', at: new Date().toISOString(), cluster };
   const session = new Session(cluster, new AbortController().signal, () => undefined, 'test', [], false, run);
-  const batch = runBatch(session, [bracketOf([get(node('n1'), '/health')])]);
+  const batch = sendBatch(session, [bracketOf([get(node('n1'), '/health')])]);
   await expect.poll(() => server.requests).toHaveLength(1);
-  session.observer.close();
+  session.loadMonitor.close();
   await session.close();
   expect(await rowsLeft()).toBe(0);
   await batch;

@@ -3,7 +3,7 @@ import { convergenceRequest } from '../../packages/aisbf-check/src/checks/probes
 import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import type { ConvergenceResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
-import type { Change, ConvergenceRequest, HttpRequest, Sight } from '../../packages/aisbf-check/src/model/probe-request.js';
+import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { checkSending, clusterOf, eventsOf, observationsOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
@@ -18,8 +18,8 @@ afterAll(async () => {
 });
 beforeEach(() => stores.mariadb.root('DELETE FROM shop.tokens'));
 
-const KNOWN: Sight = { kind: 'refusal', refusal: 'user-token-on-global-path' };
-const UNKNOWN: Sight = { kind: 'refusal', refusal: 'unknown-token' };
+const KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
+const UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
 const BODIES = { known: '{"error":"User tokens cannot access global endpoints."}', unknown: '{"error":"Invalid authentication token"}' };
 
 const write = (title: string, sql: string, params: readonly { readonly ephemeral: string }[] = []) =>

@@ -3,10 +3,10 @@ import { runChecks, Secret } from 'aisbf-check';
 import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { WaitingTables } from '../../packages/aisbf-check/src/probe/transports/stores/locked-tables.js';
+import { LockedTables } from '../../packages/aisbf-check/src/probe/transports/stores/locked-tables.js';
 import { MysqlAccount } from '../../packages/aisbf-check/src/probe/transports/stores/mysql-account.js';
 import { classifyStoreError } from '../../packages/aisbf-check/src/probe/transports/stores/store-outcome.js';
-import { StoreReach } from '../../packages/aisbf-check/src/probe/transports/stores/store-reachability.js';
+import { StoreReachability } from '../../packages/aisbf-check/src/probe/transports/stores/store-reachability.js';
 import { startProxysqlStandIn } from '../../packages/lab/src/net/proxysql-stand-in.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
@@ -20,7 +20,7 @@ afterAll(async () => {
   await stores?.[Symbol.asyncDispose]();
 });
 
-const reader = (): MysqlAccount => new MysqlAccount(stores.mysqlTarget.url, true, 5_000, new StoreReach(), new WaitingTables());
+const reader = (): MysqlAccount => new MysqlAccount(stores.mysqlTarget.url, true, 5_000, new StoreReachability(), new LockedTables());
 const classOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'answered', classifyStoreError);
 
 /** Whether the server still has the connection whose id is in these rows. */
@@ -82,7 +82,7 @@ test('too many connections are reported as a limit, not an outage', async () => 
 
 test('others see a row at once although the server begins sessions without autocommit', async () => {
   await stores.mariadb.script('SET GLOBAL autocommit = 0');
-  const account = new MysqlAccount(stores.mysqlTarget.url, false, 5_000, new StoreReach(), new WaitingTables());
+  const account = new MysqlAccount(stores.mysqlTarget.url, false, 5_000, new StoreReachability(), new LockedTables());
   try {
     await account.query("INSERT INTO rows_of_use (token) VALUES ('committed')", []);
     expect(await stores.mariadb.root("SELECT token FROM shop.rows_of_use WHERE token = 'committed'")).toHaveLength(1);
@@ -98,7 +98,7 @@ test('a statement succeeds after a stand-in for ProxySQL has bound every idle co
   await using place = await aWorkspace();
   const socket = join(place.folder, 'proxy');
   using _proxy = await startProxysqlStandIn(socket, stores.mariadb.endpoint);
-  const account = new MysqlAccount(new Secret('URL', urlOver(socket)), true, 5_000, new StoreReach(), new WaitingTables());
+  const account = new MysqlAccount(new Secret('URL', urlOver(socket)), true, 5_000, new StoreReachability(), new LockedTables());
   await Promise.all([1, 2, 3].map(() => account.query('SHOW TABLES', [])));
   expect(await account.query('SELECT 1 AS one', [])).toMatchObject({ result: [{ one: 1 }] });
   account.close();

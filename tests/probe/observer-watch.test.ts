@@ -1,13 +1,13 @@
 import { performance } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
-import { ObserverWatch } from '../../packages/aisbf-check/src/probe/targets/local-machine/load-monitor.js';
+import { LoadMonitor } from '../../packages/aisbf-check/src/probe/targets/local-machine/load-monitor.js';
 
 const BLOCKED_MS = 900;
 
 test.each([50, 495])('a stall of the process after %i ms is recorded with its time', async (afterMs) => {
   const started = performance.now();
   const now = () => performance.now() - started;
-  const watch = new ObserverWatch(now);
+  const watch = new LoadMonitor(now);
   await new Promise((resolve) => setTimeout(resolve, afterMs));
   // The wait itself may end late on a busy machine, so the stand-still is measured from here.
   const fromMs = now();
@@ -21,7 +21,7 @@ test.each([50, 495])('a stall of the process after %i ms is recorded with its ti
 });
 
 test('counts lost connections and local failures', () => {
-  const watch = new ObserverWatch(() => 0);
+  const watch = new LoadMonitor(() => 0);
   watch.record({ kind: 'unanswered', class: 'reset', message: '' }, 1);
   watch.record({ kind: 'unanswered', class: 'refused', message: '' }, 1);
   watch.record({ kind: 'unanswered', class: 'observer', message: 'EMFILE' }, 3);
@@ -29,9 +29,9 @@ test('counts lost connections and local failures', () => {
 });
 
 test("the tool's own work between probes is no sign of a busy machine", async () => {
-  const watch = new ObserverWatch(() => performance.now());
+  const watch = new LoadMonitor(() => performance.now());
   await new Promise((resolve) => setTimeout(resolve, 30));
-  const duringMs = watch.aside(() => {
+  const duringMs = watch.runUnmeasured(() => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCKED_MS);
     return performance.now() - 1;
   });

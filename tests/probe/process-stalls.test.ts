@@ -1,19 +1,19 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { OwnPauses } from '../../packages/aisbf-check/src/probe/transports/stores/event-loop-stalls.js';
+import { EventLoopStalls } from '../../packages/aisbf-check/src/probe/transports/stores/event-loop-stalls.js';
 
 test('a stall of this process is reported once, however soon after the last reading it began', async () => {
-  const pauses = new OwnPauses();
+  const pauses = new EventLoopStalls();
   try {
     await sleep(20);
-    pauses.take();
+    pauses.takeLongestMs();
     const from = performance.now();
     while (performance.now() - from < 300);
     await sleep(1);
     const taken = performance.now();
-    expect(pauses.take()).toBeGreaterThan(250);
-    expect(pauses.take()).toBeLessThanOrEqual(performance.now() - taken);
+    expect(pauses.takeLongestMs()).toBeGreaterThan(250);
+    expect(pauses.takeLongestMs()).toBeLessThanOrEqual(performance.now() - taken);
   } finally {
     pauses.stop();
   }

@@ -52,7 +52,7 @@ describe('a declared proxy with plain HTTP', () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port } });
     const body = bodyOf(await outcomeOf(clusterOf([PLAIN], through({ url: proxy.url })), health));
-    expect(proxy.asked).toEqual([`GET ${PLAIN}/health?x=1`]);
+    expect(proxy.requests).toEqual([`GET ${PLAIN}/health?x=1`]);
     expect(body).toMatchObject({ url: '/health?x=1', host: 'node-1.example.test', authorization: expect.stringMatching(/^Bearer /) });
   });
 
@@ -68,7 +68,7 @@ describe('a declared proxy with plain HTTP', () => {
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port } });
     const nodes = [{ id: 'n1', url: PLAIN, host: 'ai.example' }];
     expect(bodyOf(await outcomeOf(clusterOf([], { nodes, ...through({ url: proxy.url }) }), health))).toMatchObject({ host: 'ai.example' });
-    expect(proxy.asked).toEqual(['CONNECT node-1.example.test:80']);
+    expect(proxy.requests).toEqual(['CONNECT node-1.example.test:80']);
   });
 
   it('sends each node what is meant for it', async () => {
@@ -85,7 +85,7 @@ describe('a declared proxy with plain HTTP', () => {
     await using proxy = await startForwardProxy({ hosts: { [`127.0.0.1:${server.port}`]: server.port } });
     const outcome = await outcomeOf(clusterOf([server.url], through({ url: proxy.url })), health);
     expect(outcome.kind).toBe('answered');
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
   });
 
   const own = ownAddress();
@@ -95,10 +95,10 @@ describe('a declared proxy with plain HTTP', () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { [`${own}:9`]: server.port } });
     expect((await outcomeOf(clusterOf([address], through({ url: proxy.url })), health)).kind).toBe('answered');
-    expect(proxy.asked.length).toBe(1);
+    expect(proxy.requests.length).toBe(1);
     const exempt = await outcomeOf(clusterOf([address], through({ url: proxy.url }, [`${own}/32`])), health);
     expect(exempt).toMatchObject({ kind: 'unanswered', class: 'refused' });
-    expect(proxy.asked.length).toBe(1);
+    expect(proxy.requests.length).toBe(1);
   });
 });
 
@@ -135,7 +135,7 @@ describe('a declared proxy with TLS', () => {
   it('opens a tunnel, and the client verifies the certificate', async () => {
     await using proxy = await proxied();
     expect(bodyOf(await outcomeOf(safe({ url: proxy.url }), get(node('n1'), '/secret-path')))).toEqual({ status: 'ok' });
-    expect(proxy.asked).toEqual(['CONNECT node-1.example.test:443']);
+    expect(proxy.requests).toEqual(['CONNECT node-1.example.test:443']);
     expect(seen).toEqual(['/secret-path']);
   });
 
@@ -149,7 +149,7 @@ describe('a declared proxy with TLS', () => {
     await using proxy = await proxied();
     const outcome = await outcomeOf(safe({ url: proxy.url }), tlsRequest(node('n1')));
     expect(outcome).toMatchObject({ kind: 'answered', answer: { kind: 'tls', serverName: 'node-1.example.test' } });
-    expect(proxy.asked).toEqual(['CONNECT node-1.example.test:443']);
+    expect(proxy.requests).toEqual(['CONNECT node-1.example.test:443']);
   });
 
   it("may itself use TLS, and a bad certificate is reported as the proxy's", async () => {
@@ -214,9 +214,9 @@ describe("a proxy's own response to a forwarded request", () => {
     expect(wrong).toMatchObject({ class: 'proxy', message: expect.stringContaining('it rejects the credentials (HTTP 407)') });
     expect(JSON.stringify(wrong)).not.toContain('canary');
     const squid = { 'x-squid-error': 'ERR_CONNECT_FAIL 111' };
-    expect(await says({ hosts: {}, says: squid })).toMatchObject({ class: 'proxy', proxy: { trouble: 'target-unreachable' } });
+    expect(await says({ hosts: {}, errorHeaders: squid })).toMatchObject({ class: 'proxy', proxy: { trouble: 'target-unreachable' } });
     const rfc = { 'proxy-status': 'corp; error=http_request_denied' };
-    expect(await says({ refuses: 403, says: rfc })).toMatchObject({ class: 'proxy', proxy: { trouble: 'denied' } });
+    expect(await says({ refuses: 403, errorHeaders: rfc })).toMatchObject({ class: 'proxy', proxy: { trouble: 'denied' } });
   });
 
   it("counts as the node's if nothing identifies the proxy", async () => {
@@ -257,7 +257,7 @@ describe('the diagnosis', () => {
     const { document, view } = await runChecks({ cluster: clusterOf([PLAIN], through({ url: proxy.url })), checks: [nodeHealth] });
     expect(document.findings.map(({ id }) => id)).not.toContain('proxy-fails');
     expect(document.proxy?.places).toEqual({ n1: proxy.url });
-    expect(proxy.asked.length).toBe(server.requests.length);
+    expect(proxy.requests.length).toBe(server.requests.length);
     const connections = view.cells.find(({ cell }) => cell.part === 'connections');
     expect(connections?.verdict.status).not.toBe('pass');
   });

@@ -14,7 +14,7 @@ export interface ForwardProxyOptions {
   /** If set, the proxy rejects every request with this status. */
   readonly refuses?: number;
   /** The headers of the proxy's own error responses, like those of Squid. */
-  readonly says?: Readonly<Record<string, string>>;
+  readonly errorHeaders?: Readonly<Record<string, string>>;
   /** If set, clients connect to the proxy over TLS. */
   readonly tls?: Pems;
 }
@@ -24,13 +24,13 @@ export interface ForwardProxy extends AsyncDisposable {
   readonly url: string;
   readonly port: number;
   /** The requests that it received, as `CONNECT host:443` or `GET http://host/path`. */
-  readonly asked: readonly string[];
+  readonly requests: readonly string[];
 }
 
 type Status = number | undefined;
 
 export async function startForwardProxy(options: ForwardProxyOptions): Promise<ForwardProxy> {
-  const { hosts, login, refuses, says = {}, tls } = options;
+  const { hosts, login, refuses, errorHeaders: says = {}, tls } = options;
   const receivedRequests: string[] = [];
   const sockets = new Set<Duplex>();
   const expectedAuthorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
@@ -91,7 +91,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
   return {
     url: `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${address.port}`,
     port: address.port,
-    asked: receivedRequests,
+    requests: receivedRequests,
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
       server.close();

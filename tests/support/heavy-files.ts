@@ -1,5 +1,5 @@
 import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
-import { isWhole } from './sample.js';
+import { takesAllCases } from './sample.js';
 
 interface Group {
   /** The drawn files of the group cost at most this many seconds together. */
@@ -81,7 +81,7 @@ export const pathOf = (file: string): string => `tests/${file}.test.ts`;
 
 /** Returns the paths of the heavy files that a run with this seed does not take. A nightly run takes all of them. */
 export function heavyFilesNotDrawn(seed: number): readonly string[] {
-  if (isWhole()) return [];
+  if (takesAllCases()) return [];
   const random = seededRandom(seed);
   return Object.values(HEAVY_FILES).flatMap(({ budgetSeconds, files }) => {
     // The files take turns at going first. By chance alone, a long file would rarely fit into the budget.

@@ -1,14 +1,14 @@
 import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
 
 /** Returns true in the nightly run (`AISBF_CHECK_SAMPLE=all`), which takes every case. Other runs draw a sample by their seed. */
-export const isWhole = (): boolean => process.env['AISBF_CHECK_SAMPLE'] === 'all';
+export const takesAllCases = (): boolean => process.env['AISBF_CHECK_SAMPLE'] === 'all';
 
 /**
  * Draws `count` items by the seed and keeps their order. A nightly run takes all items. Different seeds cover all items over time, so print
  * the seed with the sample.
  */
-export function drawn<T>(items: readonly T[], count: number, seed: number): readonly T[] {
-  if (isWhole() || items.length <= count) return items;
+export function drawSample<T>(items: readonly T[], count: number, seed: number): readonly T[] {
+  if (takesAllCases() || items.length <= count) return items;
   const random = seededRandom(seed);
   return items
     .map((one, index) => ({ one, index, at: random() }))

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { afterAll, it } from 'vitest';
 import { readScenario, ScenarioRunner } from '../../packages/lab/src/scenarios/index.js';
 import { runUntilNotBusy, scenarioSeed } from '../diagnosis/clusters/diagnose-lab.js';
-import { drawn } from '../support/sample.js';
+import { drawSample } from '../support/sample.js';
 import { SEEN_BY_CLIENT } from './support/seen-by-client.js';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/scenarios');
@@ -12,7 +12,7 @@ const seed = scenarioSeed();
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.yaml'));
 const scenarios = (await Promise.all(files.map((file) => readScenario(join(FOLDER, file)))))
   // One of a scenario's faults is drawn: the fault catalogue tests them all.
-  .map((scenario) => ({ ...scenario, fault: [...drawn(scenario.fault, 1, seed)] }))
+  .map((scenario) => ({ ...scenario, fault: [...drawSample(scenario.fault, 1, seed)] }))
   // Scenarios with the same cluster share a lab if they follow each other.
   .toSorted((left, right) => JSON.stringify(left.cluster).localeCompare(JSON.stringify(right.cluster)));
 

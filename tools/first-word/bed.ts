@@ -6,9 +6,9 @@ import type { Lab } from '../../packages/lab/src/lab.js';
 import { startOtherClients } from '../../packages/lab/src/other-clients.js';
 import type { FaultCase } from '../../packages/lab/src/score/case.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import { keepFault } from '../../packages/lab/src/score/kept-faults.js';
+import { storeFault } from '../../packages/lab/src/score/kept-faults.js';
 import { faultCases } from '../../packages/lab/src/score/plan.js';
-import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
 import { READABLE } from './readable.js';
 import { notingSaid } from './said.js';
 
@@ -43,7 +43,7 @@ async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }
   const targeted = findFault(fault.id, lab.spec).fault.on(lab, fault.place);
   const nth = [...new Set(Object.values(READABLE).flat())].indexOf(fault.id);
   if (changes && nth >= 0) await recordGreen(lab, (below) => join(folder, below, fileOf(fault)), nth);
-  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first }));
+  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await storeFault(folder, fault, targeted.expected)), first }));
 }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;
@@ -52,14 +52,14 @@ const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' :
  * Records the input of the time-to-first-finding benchmark: one run for each fault, injected at a random target of a 3-node lab.
  * It skips records that the folder already has, and returns the number of faults that could not be recorded.
  */
-export async function recordBed(options: BedOptions): Promise<number> {
+export async function recordFaults(options: BedOptions): Promise<number> {
   const { folder, nodeKind, faults, sample, seed } = options;
   const lab = { engine: 'native', nodeKind, repair: false } as const;
   const plan = { ...lab, faults, seed, jobs: 1, oneTarget: true, drawnSizes: false, healthy: 0, otherClients: 0, draws: 0 };
   const cases = faultCases(sample === undefined ? plan : { ...plan, sample });
   let failures = 0;
   // One lab at a time: its balancer and proxies run in this process, and a second lab would slow them.
-  await using standing = new StandingLab({ ...lab, nodes: 3 });
+  await using standing = new ReusableLab({ ...lab, nodes: 3 });
   for (const fault of cases) {
     if (existsSync(join(folder, fileOf(fault)))) continue;
     try {

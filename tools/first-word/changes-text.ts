@@ -6,7 +6,7 @@ import { changesBetween } from '../../packages/aisbf-check/src/changes/changes-b
 import { stateOf } from '../../packages/aisbf-check/src/changes/state.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
-import { keptShape } from '../../packages/lab/src/score/kept-faults.js';
+import { storedFaultSchema } from '../../packages/lab/src/score/kept-faults.js';
 import { GREEN, UNCHANGED } from './bed.js';
 import { recordIn } from './first-word.js';
 import { READABLE } from './readable.js';
@@ -31,7 +31,7 @@ type Pair = ReturnType<typeof pairsOf>[number];
  * The topic must match too, because the lab restarts a node for most faults, and that change alone does not identify the fault.
  */
 function markOf({ name, changes }: Pair, folder: string): 'named' | 'MISSED' | 'behaviour' {
-  const { id, expected } = keptShape.parse(JSON.parse(readFileSync(join(folder, `${name}.expected.json`), 'utf8')));
+  const { id, expected } = storedFaultSchema.parse(JSON.parse(readFileSync(join(folder, `${name}.expected.json`), 'utf8')));
   const topics = Object.entries(READABLE).flatMap(([topic, faults]) => (faults.includes(id) ? topic : []));
   if (topics.length === 0) return 'behaviour';
   const isRight = ({ topic, components, touches }: Pair['changes'][number]): boolean =>

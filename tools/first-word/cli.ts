@@ -5,7 +5,7 @@ import { chooseRecords } from '../corpus/choose.js';
 import { faultsOf } from '../corpus/new-records.js';
 import { readPacks } from '../corpus/store.js';
 import type { StoredRecord } from '../corpus/stored.js';
-import { recordBed } from './bed.js';
+import { recordFaults } from './bed.js';
 import { changesText } from './changes-text.js';
 import { firstWordOf } from './first-word.js';
 import { firstWordText } from './first-word-text.js';
@@ -52,7 +52,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   const { records: folder, run, released, sample, ...options } = command.opts<Options>();
   if (folder === undefined && (run || options.changes)) command.error('Failed to start: no folder is named. Please add --records DIR.');
   const recording = { ...options, sample, faults: command.args, nodeKind: released ? 'real' : 'fake' } as const;
-  const failures = folder !== undefined && run ? await recordBed({ ...recording, folder }) : 0;
+  const failures = folder !== undefined && run ? await recordFaults({ ...recording, folder }) : 0;
   const live = (name: string) => (folder === undefined ? undefined : saidBeside(join(folder, `${name}.ndjson`)));
   const timings = options.changes ? [] : selectRecords(folder, command.args, root).map((record) => firstWordOf(record, live(record.name)));
   process.stdout.write(`${folder !== undefined && options.changes ? changesText(folder) : firstWordText(timings)}\n`);

@@ -1,5 +1,5 @@
 import type { Check } from '../../packages/aisbf-check/src/checks/core/check.js';
-import { Drive } from '../../packages/aisbf-check/src/checks/core/drive.js';
+import { CheckDriver } from '../../packages/aisbf-check/src/checks/core/drive.js';
 import { judgeCase } from '../../packages/aisbf-check/src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
 import { notSent } from '../../packages/aisbf-check/src/checks/core/not-sent.js';
@@ -71,7 +71,7 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
   function* judge(check: Check, testCase: TestCase): Judging<void> {
     verdicts.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
   }
-  const drive = new Drive();
+  const drive = new CheckDriver();
   for (const testCase of record.planned?.cells ?? []) {
     const check = checks.find(({ id }) => id === testCase.check);
     if (check !== undefined) drive.add(judge(check, testCase));

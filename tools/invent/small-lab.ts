@@ -1,5 +1,5 @@
 import { retry } from 'es-toolkit';
-import { chatOn } from '../../packages/lab/src/faults/observe/chat.js';
+import { sendUniqueChat } from '../../packages/lab/src/faults/observe/chat.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import type { LabOptions } from '../../packages/lab/src/lab-options.js';
 import { proveReady } from '../../packages/lab/src/ready.js';
@@ -29,5 +29,5 @@ export async function cleanUpScript({ mysql, spec }: Lab): Promise<string> {
 /** Resets each node's failure count for a provider. A successful completion clears the count, but only a restart clears a cooldown. */
 export async function forgetFailures(lab: Lab, provider: string): Promise<void> {
   const model = `${provider}/${providerOf(lab.spec, provider).model}`;
-  for (const node of lab.nodes) if ((await chatOn(lab, node, { model })).status !== 200) await node.restart();
+  for (const node of lab.nodes) if ((await sendUniqueChat(lab, node, { model })).status !== 200) await node.restart();
 }

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import type { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
+import type { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';
 import { install } from './install.js';
@@ -22,7 +22,7 @@ async function diagnoseWith(lab: Lab, failure: Failure, record: string): Promise
   return { proof, ...gate.counts, busyRuns, seconds: Math.round((performance.now() - since) / 1000), document };
 }
 
-async function tryOnce(labs: StandingLab, failure: Failure, record: string): Promise<Outcome> {
+async function tryOnce(labs: ReusableLab, failure: Failure, record: string): Promise<Outcome> {
   const lab = await labs.get();
   const cleanUp = await cleanUpScript(lab);
   const outcome = await diagnoseWith(lab, failure, record);
@@ -33,7 +33,7 @@ async function tryOnce(labs: StandingLab, failure: Failure, record: string): Pro
 }
 
 /** Injects a failure into a lab, proves that it is active, diagnoses the lab, and reverts it. It retries once if this machine was too busy. */
-export async function tryFailure(labs: StandingLab, failure: Failure, record: string): Promise<Outcome> {
+export async function tryFailure(labs: ReusableLab, failure: Failure, record: string): Promise<Outcome> {
   const first = await tryOnce(labs, failure, record);
   if (first.busyRuns === 0) return first;
   const second = await tryOnce(labs, failure, record);

@@ -1,5 +1,5 @@
 import { on } from 'node:events';
-import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
 import type { Failure } from './failure.js';
 import { keepOutcome, recordPath } from './outcome.js';
 import { SMALL_LAB } from './small-lab.js';
@@ -7,7 +7,7 @@ import { tryFailure } from './try-failure.js';
 
 // This worker process receives generated failures from `try-all.ts`, injects each into its own lab, and stores the diagnosis.
 const [folder = ''] = process.argv.slice(2);
-const labs = new StandingLab(SMALL_LAB);
+const labs = new ReusableLab(SMALL_LAB);
 
 async function tryAndReport(failure: Failure): Promise<string> {
   try {

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';
 import { Injector } from './injector.js';
@@ -61,7 +61,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   }
   const folder = resolve(values.records ?? join(root, 'reports', 'lookalikes'));
   await mkdir(folder, { recursive: true });
-  await using labs = new StandingLab(SMALL_LAB);
+  await using labs = new ReusableLab(SMALL_LAB);
   let exitCode = 0;
   for (const lookalike of selected) {
     say(`\n## ${lookalike.name}\nresembles: ${lookalike.resembles}\ncause: ${lookalike.cause}`);

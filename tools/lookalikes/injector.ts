@@ -1,6 +1,6 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { againAndAgain } from '../../packages/lab/src/faults/again-and-again.js';
+import { repeatInBackground } from '../../packages/lab/src/faults/again-and-again.js';
 import type { ClusterDocument } from '../../packages/lab/src/files/cluster-document.js';
 import type { NodeSetup } from '../../packages/lab/src/files/node-files.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
@@ -32,7 +32,7 @@ export class Injector implements AsyncDisposable {
 
   /** Repeats a job in the background, with a pause after each time. */
   repeat(pauseMs: number, job: () => Promise<unknown>): void {
-    this.onRevert(againAndAgain(this.#lab, pauseMs, job).stop);
+    this.onRevert(repeatInBackground(this.#lab, pauseMs, job).stop);
   }
 
   async runSql(sql: string, revertSql: string): Promise<void> {

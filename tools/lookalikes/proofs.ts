@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { chatOn, inShort } from '../../packages/lab/src/faults/observe/chat.js';
+import { sendUniqueChat, summarizeReply } from '../../packages/lab/src/faults/observe/chat.js';
 import type { Lab, Proof } from '../../packages/lab/src/lab.js';
 import { type Reply, send } from '../../packages/lab/src/send.js';
 import { queryAsRoot } from '../../packages/lab/src/stores/mysql-root.js';
@@ -26,7 +26,7 @@ export async function returns(what: string, result: Promise<unknown>, pattern: R
 export async function sometimesGets(status: number, count: number, request: () => Promise<Reply>): Promise<Proof> {
   const replies: Reply[] = [];
   while (replies.length < count) replies.push(await request());
-  const matching = replies.filter((reply) => reply.status === status).map(inShort);
+  const matching = replies.filter((reply) => reply.status === status).map(summarizeReply);
   return { inForce: matching.length > 0 && matching.length < count, seen: `${matching.length} of ${count} requests: ${matching[0]}` };
 }
 
@@ -64,7 +64,8 @@ export function providerIsUp(lab: Lab, provider: string, path: string): Promise<
 }
 
 /** Sends one chat to a provider through the balancer. A second failure would start a cooldown. */
-export const chatWith = (lab: Lab, provider: string): Promise<Reply> => chatOn(lab, lab.balancer, { model: `${provider}/chat-model` });
+export const chatWith = (lab: Lab, provider: string): Promise<Reply> =>
+  sendUniqueChat(lab, lab.balancer, { model: `${provider}/chat-model` });
 
 /** Runs a statement with the address and account of a URL of the cluster file. */
 export function queryMysql(url: string | undefined, sql = 'SELECT 1 AS ok'): Promise<unknown> {

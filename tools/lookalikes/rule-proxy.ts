@@ -2,7 +2,7 @@ import { request as httpRequest, type OutgoingHttpHeaders, type ServerResponse, 
 import { pipeline } from 'node:stream';
 import { omit } from 'es-toolkit';
 import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { type Passed, wholeOf } from '../../packages/lab/src/net/hop.js';
+import { bufferRequest, type Passed } from '../../packages/lab/src/net/hop.js';
 import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
 
 /** A response that the proxy makes itself. */
@@ -48,7 +48,7 @@ function forward({ method, url, headers, body }: Passed, server: Endpoint, respo
 /** Starts an HTTP proxy on loopback that applies the rule to each request. */
 export function startRuleProxy(server: Endpoint, rule: ProxyRule): Promise<ListeningServer> {
   return listenOnLoopback((request, response) => {
-    wholeOf(request)
+    bufferRequest(request)
       .then(rule)
       .then((result) => {
         if ('status' in result) response.writeHead(result.status, result.headers).end(result.text);

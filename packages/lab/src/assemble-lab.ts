@@ -31,9 +31,9 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly staging: LabNode;
   readonly balancer: LabBalancer;
   /** Servers that run in this process, apart from the nodes' TCP proxies. They are closed when the lab stops. */
-  readonly closing: readonly { close(): Promise<void> }[];
+  readonly serversToClose: readonly { close(): Promise<void> }[];
   /** Runs after those servers are closed, and before the watchdog kills the remaining processes. */
-  readonly ending?: () => Promise<void>;
+  readonly removeContainers?: () => Promise<void>;
   readonly docker?: DockerHandles;
 }
 
@@ -61,9 +61,9 @@ export function assembleLab(parts: LabParts): RunningLab {
   async function stop(): Promise<void> {
     const reverted = await Promise.allSettled([injector.close()]);
     // The proxies run in this process and the rest in child processes. Both are stopped, even if one of them fails.
-    const servers = [...everyNode, ...extraDatabases.map(({ wire }) => wire), ...parts.closing];
+    const servers = [...everyNode, ...extraDatabases.map(({ wire }) => wire), ...parts.serversToClose];
     const closed = await Promise.allSettled(servers.map((server) => server.close()));
-    await parts.ending?.();
+    await parts.removeContainers?.();
     await warden.release();
     const failed = [...reverted, ...closed].find((result) => result.status === 'rejected');
     if (failed !== undefined)

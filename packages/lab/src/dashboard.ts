@@ -4,7 +4,7 @@ import { send } from './send.js';
 import type { SpecIdentity } from './spec/spec.js';
 
 /** Logs a user in to a node's dashboard and returns the session cookie. In a lab, a user's password is their API token. */
-export async function loggedIn(lab: Lab, node: LabNode, user: SpecIdentity): Promise<string> {
+export async function logInToDashboard(lab: Lab, node: LabNode, user: SpecIdentity): Promise<string> {
   const response = await send(`${node.url}/dashboard/login`, {
     form: { username: user.username ?? '', password: lab.token(user.id) },
   });

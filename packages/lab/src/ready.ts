@@ -4,7 +4,7 @@ import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
 
 /** Returns a path whose status shows whether a node accepts a token. Under the `playbook` contract, `/health` needs no token. */
-export function tokenDoor(lab: Lab): string {
+export function tokenCheckPath(lab: Lab): string {
   return lab.contract === 'playbook' ? '/version' : '/health';
 }
 
@@ -35,7 +35,7 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
   const root = await send(`${node.url}/`);
   if (root.status !== 200) return `GET / returns ${root.status}`;
   const globalIdentity = node === lab.staging ? lab.spec.stagingIdentity : lab.spec.identities.find(({ kind }) => kind === 'global');
-  const checkUrl = `${node.url}${tokenDoor(lab)}`;
+  const checkUrl = `${node.url}${tokenCheckPath(lab)}`;
   if (globalIdentity !== undefined) {
     const globalResponse = await send(checkUrl, { token: lab.token(globalIdentity.id) });
     if (globalResponse.status !== 200)

@@ -6,7 +6,7 @@ export interface Reply {
   readonly text: string;
 }
 
-export interface Send {
+export interface SendOptions {
   readonly token?: string;
   /** A JSON body. It makes the request a POST. */
   readonly json?: unknown;
@@ -22,10 +22,10 @@ export interface Send {
   readonly timeoutMs?: number;
 }
 
-const jsonOf = ({ json }: Send): string | undefined => (json === undefined ? undefined : JSON.stringify(json));
+const jsonOf = ({ json }: SendOptions): string | undefined => (json === undefined ? undefined : JSON.stringify(json));
 
 /** Sends one HTTP request on a new connection, so that the result never depends on the state of a connection pool. */
-export async function send(url: string, options: Send = {}): Promise<Reply> {
+export async function send(url: string, options: SendOptions = {}): Promise<Reply> {
   const timeout = options.timeoutMs ?? 60_000;
   const trust = options.ca === undefined ? {} : { connect: { ca: options.ca } };
   const dispatcher = new Agent({ ...trust, pipelining: 0, connectTimeout: timeout, headersTimeout: timeout, bodyTimeout: timeout });

@@ -6,7 +6,7 @@ import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
 import { LabNotStarted, LabUsageError } from './errors.js';
 import type { Fault } from './faults/define-fault.js';
-import { demandEngine, demandNodeKind, findFault } from './faults/find-fault.js';
+import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from './faults/find-fault.js';
 import { proveInForce } from './faults/with-faults.js';
 import { makeSecrets } from './files/secrets.js';
 import type { Lab, TargetedFault } from './lab.js';
@@ -17,7 +17,7 @@ import type { NodeKind } from './nodes/node-kind.js';
 import { realKind } from './nodes/real-kind.js';
 import { omitUndefined } from './omit-undefined.js';
 import { proveStarted } from './ready.js';
-import { disguise } from './spec/disguise.js';
+import { randomizeNames } from './spec/disguise.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrow } from './spec/narrow.js';
 import type { LabSpec } from './spec/spec.js';
@@ -43,7 +43,7 @@ export function specFor(
   const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrow(fullSpec, omitUndefined({ identities, routes }));
-  return options.disguise === undefined ? spec : disguise(spec, options.disguise.seed);
+  return options.disguise === undefined ? spec : randomizeNames(spec, options.disguise.seed);
 }
 
 /** @throws LabUsageError for a malformed rule or an unknown provider */
@@ -58,7 +58,7 @@ function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptR
 async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
   const kindOptions = { repair: options.repair ?? false };
   const kind = options.nodeKind === 'real' ? realKind(kindOptions) : fakeKind(kindOptions);
-  for (const fault of faults) demandNodeKind(fault, kind.name);
+  for (const fault of faults) assertFaultSupportsNodeKind(fault, kind.name);
   const available = await kind.available(spec);
   if (available !== true) throw new LabNotStarted(`Failed to start the lab: ${available}.`);
   return kind;
@@ -86,7 +86,7 @@ function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindNa
   }
   for (const fault of faults) {
     if (wanted === 'auto') wanted = fault.engine ?? 'auto';
-    else demandEngine(fault, wanted);
+    else assertFaultSupportsEngine(fault, wanted);
   }
   return wanted;
 }

@@ -25,7 +25,7 @@ async function outcome(client: UpstreamClient, url: string, stream: boolean): Pr
   const told = (text: string): string => text.replaceAll(/"created":\d+/g, '');
   try {
     if (!stream) {
-      const { status, text, header } = await client.ask(call);
+      const { status, text, header } = await client.send(call);
       return { status, text: told(text), retryAfter: header('retry-after') };
     }
     const { status, body: pieces } = await client.open(call);
@@ -61,5 +61,5 @@ test('a call to a provider that hangs times out', async () => {
   const { client, behave } = hostProviders({ ids: ['alpha'], pause: async () => undefined, log: () => undefined });
   behave({ kind: 'hang' });
   const call = { provider: 'alpha', method: 'POST', url: '/v1/chat/completions', body: {}, timeoutMs: 50 } as const;
-  await expect(client.ask(call)).rejects.toThrow('Request timed out.');
+  await expect(client.send(call)).rejects.toThrow('Request timed out.');
 });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { schemaSql } from '../../../packages/fake-aisbf/src/node/schema-sql.js';
-import { asAlice, asRoot, read, say } from './support/chat.js';
+import { asAlice, asRoot, read, sendChatTo } from './support/chat.js';
 import { type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
 
 let cluster: TestCluster;
@@ -32,12 +32,12 @@ test('/health needs no token, but /version does', async () => {
 });
 
 test.each(['rotation:rr', 'rotation/rr', 'autoselect:auto1', 'ol1:m1', 'ol1/m1'])('accepts the model %s', async (model) => {
-  expect(await say(node, model)).toMatchObject({ status: 200 });
-  expect(await say(node, model, asRoot)).toMatchObject({ status: 200 });
+  expect(await sendChatTo(node, model)).toMatchObject({ status: 200 });
+  expect(await sendChatTo(node, model, asRoot)).toMatchObject({ status: 200 });
 });
 
 test("serves a user's rotations regardless of the tier", async () => {
-  expect(await say(node, 'user-rotation:myrot', asAlice)).toMatchObject({ status: 200, json: { model: 'myp/m1' } });
+  expect(await sendChatTo(node, 'user-rotation:myrot', asAlice)).toMatchObject({ status: 200, json: { model: 'myp/m1' } });
   expect(await read(node, '/api/u/bob/rotations', 'user-tiered')).toMatchObject({ status: 200 });
 });
 

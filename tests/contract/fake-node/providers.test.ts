@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { asRoot, detail, read, say } from './support/chat.js';
+import { asRoot, detail, read, sendChatTo } from './support/chat.js';
 import { type NodeOptions, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
 
 let cluster: TestCluster;
@@ -10,7 +10,7 @@ beforeAll(async () => {
   cluster = await startTestCluster();
 });
 afterAll(() => cluster?.stop());
-beforeEach(() => cluster.forget());
+beforeEach(() => cluster.reset());
 
 async function withNodes(count: number, options: NodeOptions, work: (...nodes: readonly RunningNode[]) => Promise<void>): Promise<void> {
   const nodes = await Promise.all(Array.from({ length: count }, (_, index) => cluster.startNode({ ...options, name: `n${index + 1}` })));
@@ -24,7 +24,7 @@ async function withNodes(count: number, options: NodeOptions, work: (...nodes: r
 const inCooldown = detail(503, 'Provider temporarily unavailable');
 const cooldownKey = (id: string): string => `aisbf:aisbf:provider_disabled:${id}`;
 const served = async (node: RunningNode, model: string) => {
-  const { json } = await say(node, model);
+  const { json } = await sendChatTo(node, model);
   return typeof json === 'object' && json !== null && 'model' in json ? json.model : json;
 };
 
@@ -32,11 +32,11 @@ describe('cooldown', () => {
   test('two failed direct calls disable a provider on every node, for 300 s; the key lives a minute longer', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
-      await say(first, 'ol3/fail500');
+      await sendChatTo(first, 'ol3/fail500');
       expect(await cluster.redis.command('EXISTS', cooldownKey('ol3'))).toBe(0);
-      expect(await say(first, 'ol3/fail500')).toMatchObject({ status: 500 });
-      expect(await say(first, 'ol3/m1')).toMatchObject(inCooldown);
-      expect(await say(second, 'ol3/m1')).toMatchObject(inCooldown);
+      expect(await sendChatTo(first, 'ol3/fail500')).toMatchObject({ status: 500 });
+      expect(await sendChatTo(first, 'ol3/m1')).toMatchObject(inCooldown);
+      expect(await sendChatTo(second, 'ol3/m1')).toMatchObject(inCooldown);
       const ttl = Number(await cluster.redis.command('TTL', cooldownKey('ol3')));
       expect(ttl).toBeGreaterThan(340);
       expect(ttl).toBeLessThanOrEqual(360);
@@ -47,30 +47,30 @@ describe('cooldown', () => {
   test('one failure on each of two nodes disables nothing', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
-      await say(first, 'ol3/fail500');
-      await say(second, 'ol3/fail500');
-      expect(await say(first, 'ol3/m1')).toMatchObject({ status: 200 });
+      await sendChatTo(first, 'ol3/fail500');
+      await sendChatTo(second, 'ol3/fail500');
+      expect(await sendChatTo(first, 'ol3/m1')).toMatchObject({ status: 200 });
     });
   });
 
   test('a node that has seen a cooldown keeps it after the key is deleted, and other nodes do not', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
-      await say(first, 'rotation/fo500');
+      await sendChatTo(first, 'rotation/fo500');
       await cluster.redis.command('DEL', cooldownKey('ol3'));
-      expect(await say(first, 'ol3/m1')).toMatchObject(inCooldown);
-      expect(await say(second, 'ol3/m1')).toMatchObject({ status: 200 });
+      expect(await sendChatTo(first, 'ol3/m1')).toMatchObject(inCooldown);
+      expect(await sendChatTo(second, 'ol3/m1')).toMatchObject({ status: 200 });
     });
   });
 
   test('a cached response is served during a cooldown, which lasts for default_error_cooldown', async () => {
     await withNodes(1, { cooldownSeconds: 1 }, async (node) => {
       if (!node) throw new Error('a node is wanted');
-      const before = await say(node, 'ol3/m1', { content: 'k' });
-      await say(node, 'rotation/fo500');
-      expect(await say(node, 'ol3/m1')).toMatchObject(inCooldown);
-      expect(await say(node, 'ol3/m1', { content: 'k' })).toMatchObject({ status: 200, json: before.json });
-      await expect.poll(async () => (await say(node, 'ol3/m1')).status, { timeout: 10_000 }).toBe(200);
+      const before = await sendChatTo(node, 'ol3/m1', { content: 'k' });
+      await sendChatTo(node, 'rotation/fo500');
+      expect(await sendChatTo(node, 'ol3/m1')).toMatchObject(inCooldown);
+      expect(await sendChatTo(node, 'ol3/m1', { content: 'k' })).toMatchObject({ status: 200, json: before.json });
+      await expect.poll(async () => (await sendChatTo(node, 'ol3/m1')).status, { timeout: 10_000 }).toBe(200);
       expect(await cluster.redis.command('EXISTS', cooldownKey('ol3'))).toBe(0);
     });
   });
@@ -78,18 +78,19 @@ describe('cooldown', () => {
   test('a refused request does not count in a rotation, a failed stream counts three times', async () => {
     await withNodes(1, {}, async (node) => {
       if (!node) throw new Error('a node is wanted');
-      await say(node, 'rotation/fo400');
-      await say(node, 'rotation/fo400');
-      expect(await say(node, 'ol1/m1')).toMatchObject({ status: 200 });
-      await say(node, 'kiA/fail400', { more: { stream: true } });
-      expect(await say(node, 'kiA/m1')).toMatchObject(inCooldown);
+      await sendChatTo(node, 'rotation/fo400');
+      await sendChatTo(node, 'rotation/fo400');
+      expect(await sendChatTo(node, 'ol1/m1')).toMatchObject({ status: 200 });
+      await sendChatTo(node, 'kiA/fail400', { more: { stream: true } });
+      expect(await sendChatTo(node, 'kiA/m1')).toMatchObject(inCooldown);
     });
   });
 
   test("a user's provider never enters a cooldown", async () => {
     await withNodes(1, {}, async (node) => {
       if (!node) throw new Error('a node is wanted');
-      for (const _ of [1, 2, 3]) expect(await say(node, 'user-provider/deadk', asRoot)).toMatchObject(detail(500, 'Connection error.'));
+      for (const _ of [1, 2, 3])
+        expect(await sendChatTo(node, 'user-provider/deadk', asRoot)).toMatchObject(detail(500, 'Connection error.'));
     });
   });
 });
@@ -107,8 +108,8 @@ describe('rotations', () => {
   test('two nodes share cached responses', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
-      const one = await say(first, 'rotation/rr', { content: 'shared' });
-      expect(await say(second, 'rotation/rr', { content: 'shared' })).toEqual(one);
+      const one = await sendChatTo(first, 'rotation/rr', { content: 'shared' });
+      expect(await sendChatTo(second, 'rotation/rr', { content: 'shared' })).toEqual(one);
     });
   });
 });
@@ -117,7 +118,10 @@ describe('requests to an upstream', () => {
   test('contain only the fields that the release passes on', async () => {
     await withNodes(1, {}, async (node) => {
       if (!node) throw new Error('a node is wanted');
-      await say(node, 'kiA/m1', { content: 'x', more: { max_tokens: 7, temperature: 0.5, top_p: 0.1, seed: 1, stop: ['a'], user: 'u' } });
+      await sendChatTo(node, 'kiA/m1', {
+        content: 'x',
+        more: { max_tokens: 7, temperature: 0.5, top_p: 0.1, seed: 1, stop: ['a'], user: 'u' },
+      });
       const sent: unknown = JSON.parse(cluster.upstreams[0].last().split(' ').slice(1).join(' '));
       const messages = [{ role: 'user', content: 'x' }];
       expect(sent).toEqual({ model: 'm1', messages, temperature: 0.5, stream: false, max_tokens: 7 });
@@ -141,8 +145,8 @@ describe('requests to an upstream', () => {
     try {
       await withNodes(1, { env: { HTTP_PROXY: url, http_proxy: url } }, async (node) => {
         if (!node) throw new Error('a node is wanted');
-        expect(await say(node, 'ol1/m1')).toMatchObject({ status: 200 });
-        expect(await say(node, 'kiA/m1', { more: { stream: true } })).toMatchObject({ status: 200 });
+        expect(await sendChatTo(node, 'ol1/m1')).toMatchObject({ status: 200 });
+        expect(await sendChatTo(node, 'kiA/m1', { more: { stream: true } })).toMatchObject({ status: 200 });
         const base = `http://${cluster.upstreams[0].address}`;
         expect(sent).toEqual([`${base}/api/tags`, `${base}/api/generate`, `${base}/v1/chat/completions`]);
       });

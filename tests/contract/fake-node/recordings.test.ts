@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ask } from '../../../packages/fake-aisbf/src/recorder/ask.js';
+import { recordResponseTo } from '../../../packages/fake-aisbf/src/recorder/ask.js';
 import type { HostNames } from '../../../packages/fake-aisbf/src/recorder/normalise.js';
 import { topics } from '../../../packages/fake-aisbf/src/recorder/topics/registry.js';
 import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
@@ -35,7 +35,7 @@ describe.each(recorded)('$release $topic.name: $topic.about', ({ release, topic,
 
   // Rows build on each other, so each topic has a node that has just been started, as it had when it was recorded.
   beforeAll(async () => {
-    await cluster.forget();
+    await cluster.reset();
     node = await cluster.startNode({ args, authEnabled: topic.needs !== 'auth.enabled false' });
   });
   afterAll(() => node?.stop());
@@ -48,6 +48,6 @@ describe.each(recorded)('$release $topic.name: $topic.about', ({ release, topic,
     const { id, request, response } = recording;
     const { body, text, ...rest } = request;
     const row = { id, ...rest, ...(body === undefined ? {} : { body }), ...(text === undefined ? {} : { text }) };
-    expect(await ask(node.url, row, hosts)).toEqual(response);
+    expect(await recordResponseTo(node.url, row, hosts)).toEqual(response);
   });
 });

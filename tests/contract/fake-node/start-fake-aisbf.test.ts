@@ -7,19 +7,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { startFakeAisbf } from '../../../packages/fake-aisbf/src/index.js';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
-import { chat, read, saying } from './support/client.js';
+import { chat, completionWith, read } from './support/client.js';
 
 describe('a node with default options', () => {
   test('completes a chat for every model that it lists, for a global token and for a user', async () => {
     await using node = await startFakeAisbf();
     expect(node.models).toEqual(['alpha/chat-model', 'beta/chat-model', 'rotation/chat', 'autoselect/auto']);
     for (const model of node.models) {
-      expect(await read(chat(node, model, { content: model }))).toMatchObject(saying(expect.stringMatching(/^hello from (alpha|beta) /)));
+      expect(await read(chat(node, model, { content: model }))).toMatchObject(
+        completionWith(expect.stringMatching(/^hello from (alpha|beta) /)),
+      );
     }
     const { name, token, models } = node.user;
     expect(models).toEqual(['user-provider/personal']);
     expect(await read(chat(node, 'user-provider/personal', { token, path: `/api/u/${name}` }))).toMatchObject(
-      saying(expect.stringMatching(/^hello from personal /)),
+      completionWith(expect.stringMatching(/^hello from personal /)),
     );
   });
 
@@ -72,7 +74,7 @@ describe('failures', () => {
   test('a rotation fails over if one provider fails', async () => {
     await using node = await startFakeAisbf();
     node.behave({ kind: 'status', status: 500 }, 'alpha');
-    expect(await read(chat(node, 'rotation/chat'))).toMatchObject(saying(expect.stringMatching(/^hello from beta /)));
+    expect(await read(chat(node, 'rotation/chat'))).toMatchObject(completionWith(expect.stringMatching(/^hello from beta /)));
   });
 
   test('if every provider fails, a rotation returns 429 and a provider 503 until the cooldown ends', async () => {
@@ -95,7 +97,7 @@ describe('failures', () => {
   test('a provider can return a fixed text, a malformed response or a truncated stream', async () => {
     await using node = await startFakeAisbf({ responseCache: false });
     node.behave({ kind: 'same-text', text: '{"ok":true}' });
-    expect(await read(chat(node, 'alpha/chat-model'))).toMatchObject(saying('{"ok":true}'));
+    expect(await read(chat(node, 'alpha/chat-model'))).toMatchObject(completionWith('{"ok":true}'));
     node.behave({ kind: 'truncated-stream' });
     const stream = await (await chat(node, 'alpha/chat-model', { stream: true })).text();
     expect(stream).toMatch(/data: \{"error": "peer closed connection[^\n]*\n\n$/);
@@ -150,7 +152,7 @@ describe('configuration', () => {
       await write('providers', { providers: { real: { ...provider, models: [{ name: 'large' }] } } });
       await using node = await startFakeAisbf({ home });
       expect(node.models).toEqual(['real/large']);
-      expect(await read(chat(node, 'real/large', { token: 'own-token' }))).toMatchObject(saying('hello from real n=1 model=large'));
+      expect(await read(chat(node, 'real/large', { token: 'own-token' }))).toMatchObject(completionWith('hello from real n=1 model=large'));
       expect(await readdir(home, { recursive: true })).toEqual(['.aisbf', '.aisbf/aisbf.json', '.aisbf/providers.json']);
       await write('providers', { providers: { real: { id: 'real' } } });
       await expect(startFakeAisbf({ home })).rejects.toThrow(

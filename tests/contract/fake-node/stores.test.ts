@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { asAlice, asRoot, detail, internalError, read, say } from './support/chat.js';
+import { asAlice, asRoot, detail, internalError, read, sendChatTo } from './support/chat.js';
 import { deadAddress, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
 
 let cluster: TestCluster;
@@ -16,7 +16,7 @@ beforeAll(async () => {
   cluster = await startTestCluster();
 });
 afterAll(() => cluster?.stop());
-beforeEach(() => cluster.forget());
+beforeEach(() => cluster.reset());
 
 const keys = async (pattern: string): Promise<readonly string[]> => {
   const found = await cluster.redis.command('KEYS', pattern);
@@ -47,8 +47,8 @@ describe('a healthy node', () => {
   });
 
   test('caches responses as plain JSON under the predicted keys, with the TTL', async () => {
-    await say(node, 'kiB/m1', { content: 'k' });
-    await say(node, 'rotation/prio', { content: 'k', more: { temperature: 0.7, max_tokens: 9 } });
+    await sendChatTo(node, 'kiB/m1', { content: 'k' });
+    await sendChatTo(node, 'rotation/prio', { content: 'k', more: { temperature: 0.7, max_tokens: 9 } });
     const [, two] = cluster.upstreams;
     const direct = `aisbf:response:endpoint:http://${two.address}/v1|model:m1|msgs:6f24fcfe2f4a1d12|temp:1.0`;
     expect(await keys('aisbf:response:*')).toEqual(
@@ -60,14 +60,14 @@ describe('a healthy node', () => {
   });
 
   test('an autoselect leaves its selection call in the cache, without a model', async () => {
-    await say(node, 'autoselect/auto1', { content: 'k' });
+    await sendChatTo(node, 'autoselect/auto1', { content: 'k' });
     const [own, selection] = await keys('aisbf:response:*');
     expect(selection).toMatch(/^aisbf:response:endpoint:\|model:\|msgs:[0-9a-f]{16}\|temp:0\.0\|max_tokens:100$/);
     expect(own).toBe('aisbf:response:endpoint:|model:auto1|msgs:6f24fcfe2f4a1d12|temp:1.0');
   });
 
   test('marks each provider that it instantiates as not disabled, for ten years', async () => {
-    await say(node, 'kiB/m1');
+    await sendChatTo(node, 'kiB/m1');
     expect(await keys('aisbf:aisbf:*')).toEqual(['aisbf:aisbf:provider_manual_disabled:global:kiB']);
     expect(await cluster.redis.command('GET', 'aisbf:aisbf:provider_manual_disabled:global:kiB')).toBe('\0false');
     expect(await ttl('aisbf:aisbf:provider_manual_disabled:global:kiB')).toBeGreaterThan(300_000_000);
@@ -76,23 +76,23 @@ describe('a healthy node', () => {
   test('a manual disable in the database applies unless the cache overrides it', async () => {
     await cluster.mysql.script("INSERT INTO aisbf_prod.provider_manual_disabled (user_id, provider_id) VALUES (NULL, 'kiB')");
     try {
-      expect(await say(node, 'kiB/m1')).toMatchObject(detail(503, 'Provider temporarily unavailable'));
+      expect(await sendChatTo(node, 'kiB/m1')).toMatchObject(detail(503, 'Provider temporarily unavailable'));
       expect(await cluster.redis.command('GET', 'aisbf:aisbf:provider_manual_disabled:global:kiB')).toBe('\0true');
       await cluster.redis.command('SET', 'aisbf:aisbf:provider_manual_disabled:global:kiB', '\0false');
-      expect(await say(node, 'kiB/m1')).toMatchObject({ status: 200 });
+      expect(await sendChatTo(node, 'kiB/m1')).toMatchObject({ status: 200 });
     } finally {
       await cluster.mysql.script('DELETE FROM aisbf_prod.provider_manual_disabled');
     }
   });
 
   test('writes a usage row for a direct chat, but none for a cached response or an SDK response of a rotation', async () => {
-    await say(node, 'kiB/m1', { content: 'k' });
-    await say(node, 'kiB/m1', { content: 'k' });
-    await say(node, 'rotation/chat');
+    await sendChatTo(node, 'kiB/m1', { content: 'k' });
+    await sendChatTo(node, 'kiB/m1', { content: 'k' });
+    await sendChatTo(node, 'rotation/chat');
     expect(await rows('1')).toEqual(['kiB m1 null null execution']);
-    await say(node, 'rotation/prio');
+    await sendChatTo(node, 'rotation/prio');
     expect(await rows('rotation_id IS NOT NULL')).toEqual(['ol1 m1 prio null execution']);
-    await say(node, 'autoselect/auto1');
+    await sendChatTo(node, 'autoselect/auto1');
     expect(await rows("analytics_kind = 'selector'")).toEqual(['autoselect rr null auto1 selector']);
   });
 
@@ -105,8 +105,8 @@ describe('a healthy node', () => {
     };
     await read(node, '/api/u/alice/models', 'user');
     expect(await seen()).toEqual({ used: 0, rows: 0 });
-    await say(node, 'user-provider/myp', { ...asAlice, content: 'k' });
-    await say(node, 'user-provider/myp', { ...asAlice, content: 'k' });
+    await sendChatTo(node, 'user-provider/myp', { ...asAlice, content: 'k' });
+    await sendChatTo(node, 'user-provider/myp', { ...asAlice, content: 'k' });
     expect(await seen()).toEqual({ used: 1, rows: 1 });
   });
 
@@ -135,7 +135,7 @@ describe('a healthy node', () => {
       expect(await read(node, '/health', 'user')).toEqual(internalError);
       expect(await read(node, '/health', 'wrong')).toEqual(internalError);
       expect(await read(node, '/health')).toMatchObject({ status: 200 });
-      expect(await say(node, 'kiB/m1')).toMatchObject({ status: 200 });
+      expect(await sendChatTo(node, 'kiB/m1')).toMatchObject({ status: 200 });
     } finally {
       await cluster.mysql.start();
     }
@@ -145,11 +145,13 @@ describe('a healthy node', () => {
   test('without Redis, chats still work, and they are cached again when it returns', async () => {
     await cluster.redis.stop();
     try {
-      expect(await say(node, 'kiB/m1', { content: 'lost' })).toMatchObject({ status: 200 });
+      expect(await sendChatTo(node, 'kiB/m1', { content: 'lost' })).toMatchObject({ status: 200 });
     } finally {
       await cluster.redis.start();
     }
-    await expect.poll(async () => (await say(node, 'kiB/m1', { content: 'back' })) && (await keys('aisbf:response:*')).length).toBe(1);
+    await expect
+      .poll(async () => (await sendChatTo(node, 'kiB/m1', { content: 'back' })) && (await keys('aisbf:response:*')).length)
+      .toBe(1);
   });
 });
 
@@ -162,7 +164,7 @@ describe('silent fallbacks at start', () => {
     expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);
     expect(await read(node, '/health', 'user')).toMatchObject(unknownToken);
     expect(await read(node, '/health')).toMatchObject({ status: 200 });
-    expect(await say(node, 'kiB/m1')).toMatchObject({ status: 200 });
+    expect(await sendChatTo(node, 'kiB/m1')).toMatchObject({ status: 200 });
     await node.stop();
   });
 
@@ -189,16 +191,16 @@ describe('silent fallbacks at start', () => {
   test('without Redis, responses are cached in memory, including the failover notice that Redis does not store', async () => {
     node = await startWith({ response_cache: { redis_port: deadPort }, cache: { redis_port: deadPort } });
     expect(node.log()).toContain('Response cache initialized with memory backend');
-    const first = await say(node, 'rotation/fo400', { content: 'm' });
+    const first = await sendChatTo(node, 'rotation/fo400', { content: 'm' });
     expect(first.headers).toMatchObject({ 'x-aisbf-failover': 'true' });
-    expect(await say(node, 'rotation/fo400', { content: 'm' })).toEqual(first);
+    expect(await sendChatTo(node, 'rotation/fo400', { content: 'm' })).toEqual(first);
     expect(await keys('*')).toEqual([]);
     await node.stop();
   });
 
   test('the configured prefixes apply to all keys', async () => {
     node = await startWith({ response_cache: { redis_key_prefix: 'other:response:' }, cache: { redis_key_prefix: 'other:' } });
-    await say(node, 'kiB/m1');
+    await sendChatTo(node, 'kiB/m1');
     expect((await keys('*')).every((key) => key.startsWith('other:'))).toBe(true);
     expect((await keys('other:response:*')).length).toBe(1);
     await node.stop();
@@ -210,7 +212,7 @@ describe('silent fallbacks at start', () => {
     await writeFile(join(node.home, '.aisbf', 'rotations.json'), '{');
     node = await cluster.startNode({ name: 'fallen', keepHome: true });
     expect(await read(node, '/')).toMatchObject({ json: { rotations: [] } });
-    expect(await say(node, 'rotation/rr', asRoot)).toMatchObject(detail(400, "Rotation 'rr' not found. Available: []"));
+    expect(await sendChatTo(node, 'rotation/rr', asRoot)).toMatchObject(detail(400, "Rotation 'rr' not found. Available: []"));
     await node.stop();
   });
 });

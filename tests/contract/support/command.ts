@@ -8,7 +8,7 @@ export interface Tokens {
   readonly user: string;
 }
 
-export interface Verified {
+export interface VerifyOutput {
   readonly stdout: string;
   readonly stderr: string;
   readonly exitCode: number | undefined;
@@ -17,7 +17,7 @@ export interface Verified {
 const AS_GLOBAL = ['--token', '$' + '{GLOBAL}'] as const;
 
 /** Runs `aisbf-check contract verify` as a child process, with a global token. */
-export async function verify({ global, user }: Tokens, ...words: readonly string[]): Promise<Verified> {
+export async function verify({ global, user }: Tokens, ...words: readonly string[]): Promise<VerifyOutput> {
   const env = { NO_COLOR: '1', GLOBAL: global, USER: user };
   const line = [tool, 'contract', 'verify', ...AS_GLOBAL, ...words];
   const { stdout, stderr, exitCode } = await execa(process.execPath, line, { reject: false, env });

@@ -1,8 +1,8 @@
 import { type AisbfRelease, DEFAULT_RELEASE, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
 import type { LabOptions, NodeKindName } from '../../../packages/lab/src/lab-options.js';
-import { realSent } from '../../lab/released/released.js';
+import { usesReleasedNodes } from '../../lab/released/released.js';
 import { isQuickRun } from '../../support/quick-files.js';
-import { drawn } from '../../support/sample.js';
+import { drawSample } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
 /** A fake or released node of one release. */
@@ -62,19 +62,19 @@ function kindsNamed(name: string): readonly Kind[] {
 
 /** The kinds of node to test. `AISBF_CHECK_KIND=real` omits fake nodes, which do not need the machine to themselves. */
 export const nodeKinds: readonly NodeKindName[] =
-  requestedKind === undefined ? (realSent ? ['fake', 'real'] : ['fake']) : requestedKind.startsWith('real') ? ['real'] : ['fake'];
+  requestedKind === undefined ? (usesReleasedNodes ? ['fake', 'real'] : ['fake']) : requestedKind.startsWith('real') ? ['real'] : ['fake'];
 
 /** A run draws this many fake kinds. tests/contract/fake-node/recordings.test.ts compares the recordings of every release in every run. */
 const FAKE_KINDS_PER_RUN = 2;
 const isBroken = (one: Kind): boolean => broken.some((other) => kindName(other) === kindName(one));
 /** An ordinary run draws one released kind, because each takes minutes. */
-const usualReal = drawn(
+const usualReal = drawSample(
   usual.filter((one) => one.kind === 'real'),
   allReleases ? usual.length : 1,
   scenarioSeed(),
 );
 const defaultFakes = usual.filter((one) => one.kind === 'fake' && one.release === DEFAULT_RELEASE);
-const drawnFakes = drawn(
+const drawnFakes = drawSample(
   [...usual, ...others, ...broken].filter((one) => one.kind === 'fake'),
   allReleases ? Number.POSITIVE_INFINITY : FAKE_KINDS_PER_RUN,
   scenarioSeed(),

@@ -39,7 +39,7 @@ export function note(noted: Noted): void {
  * Records a behaviour that only this suite probes, and asserts that it equals the one in `releases/VERSION.json`. The suite name and the
  * test title are the keys in that file.
  */
-export function noteAndHold({ name }: Subject, seen: string): void {
+export function noteAndCompare({ name }: Subject, seen: string): void {
   note({ seen });
   const test = currentTest();
   const release = releases.find((one) => one.name === name);

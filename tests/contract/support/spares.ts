@@ -41,7 +41,7 @@ export const withSpares = (setup: NodeSetup): NodeSetup => ({
 });
 
 /** Returns a rotation that is named after its first member, a spare. The providers in `then` follow with a lower weight. */
-export function restingRotation(first: Spare, ...then: readonly string[]): Readonly<Record<string, RotationJson>> {
+export function rotationWithSpare(first: Spare, ...then: readonly string[]): Readonly<Record<string, RotationJson>> {
   const providers = [first, ...then].map((provider_id, index) => ({
     provider_id,
     models: [{ name: 'chat-model', weight: index === 0 ? 10 : 5 }],

@@ -79,7 +79,7 @@ export class Subject {
   }
 
   /** Waits until the provider's cooldown has ended on every node. */
-  async recovered(provider: string): Promise<void> {
+  async waitForRecovery(provider: string): Promise<void> {
     const { id, model } = providerOf(this.lab.spec, provider);
     for (const on of this.lab.nodes) {
       await expect

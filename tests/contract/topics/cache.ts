@@ -58,7 +58,7 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       await subject().chat({ model: 'alpha/chat-model', prompt: failed });
       await lab.upstreams.revert();
       expect(await isCached(keyOf('http://alpha.internal', 'chat-model', failed))).toBe(false);
-      await subject().recovered('alpha');
+      await subject().waitForRecovery('alpha');
     });
 
     it('a cached response is served while its provider is in cooldown', async () => {

@@ -1,28 +1,28 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import {
-  hasForgotten,
+  hasReloadedConfig,
   lockMeaning,
+  loginRedirectUrl,
   methodOrder,
-  ownAddress,
   releasedDashboard,
   saveMeaning,
 } from '../../../packages/aisbf-check/src/contracts/dashboard.js';
-import { loggedIn } from '../../../packages/lab/src/dashboard.js';
+import { logInToDashboard } from '../../../packages/lab/src/dashboard.js';
 import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
-import { type Send, send } from '../../../packages/lab/src/send.js';
+import { type SendOptions, send } from '../../../packages/lab/src/send.js';
 import { identityOf } from '../../../packages/lab/src/spec/spec.js';
 import type { Subject } from '../support/subject.js';
 
 /** Tests when a change on the dashboard of one node shows in the API of another (docs/internals/aisbf 1.9, 8). */
 export function dashboardContract(subject: () => Subject): void {
-  const requestJson = async (node: LabNode, path: string, options: Send) => {
+  const requestJson = async (node: LabNode, path: string, options: SendOptions) => {
     const { status, text } = await send(`${node.url}${path}`, { timeoutMs: 60_000, ...options });
     const json: unknown = JSON.parse(text);
     return { status, contentType: 'application/json', body: text, json };
   };
   const user = () => identityOf(subject().lab.spec, 'bob');
-  const logIn = (node: LabNode): Promise<string> => loggedIn(subject().lab, node, user());
+  const logIn = (node: LabNode): Promise<string> => logInToDashboard(subject().lab, node, user());
   const ROTATION = '/dashboard/api/rotation';
   const saved = (id: string) => ({ rotation_id: id, config: { model_name: id, providers: [] } });
 
@@ -60,7 +60,7 @@ export function dashboardContract(subject: () => Subject): void {
         status: 500,
         json: { error: expect.stringMatching(/^Failed to reload configuration: get_user_handler\(\) missing 2/) },
       });
-      expect(hasForgotten(again)).toBe(true);
+      expect(hasReloadedConfig(again)).toBe(true);
       expect(await listed()).toBe(false);
     });
 
@@ -75,7 +75,7 @@ export function dashboardContract(subject: () => Subject): void {
       expect(one?.split(' ').toSorted()).toEqual(['DELETE', 'GET', 'PATCH', 'POST', 'PUT']);
       expect(other).toBe(one);
       const page = await read(releasedDashboard.probe);
-      expect(ownAddress(page.answer, page.location)?.hostname).toMatch(/^[\d.]+$/);
+      expect(loginRedirectUrl(page.answer, page.location)?.hostname).toMatch(/^[\d.]+$/);
     });
 
     it('ten failed logins lock a name on that node only, for the first forwarded address', async () => {

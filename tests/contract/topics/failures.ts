@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { noteAndHold } from '../support/note.js';
+import { noteAndCompare } from '../support/note.js';
 import { type Subject, servedBy } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
@@ -62,7 +62,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
         },
         json: { model: 'gamma/chat-model', aisbf_failover: { switched: true, rotation: 'contract-notifies' } },
       });
-      await subject().recovered('alpha');
+      await subject().waitForRecovery('alpha');
     });
 
     it('a response without a failover has no failover notice', async () => {
@@ -80,7 +80,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       await lab.redis.command('SET', key, '\0false');
       expect(refused.map(({ status }) => status)).toEqual(lab.nodes.map(() => 503));
       for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(200);
-      noteAndHold(subject(), DETAIL.parse(refused[0]?.json).detail);
+      noteAndCompare(subject(), DETAIL.parse(refused[0]?.json).detail);
     });
 
     it.each(['alpha', 'beta'])('the error message of a failed call to %s', async (provider) => {
@@ -91,8 +91,8 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       const { detail } = DETAIL.parse(json);
       expect(status).toBe(500);
       expect(detail).toContain('404');
-      await subject().recovered(provider);
-      noteAndHold(subject(), `${status} ${detail.split('\n')[0]}`);
+      await subject().waitForRecovery(provider);
+      noteAndCompare(subject(), `${status} ${detail.split('\n')[0]}`);
     });
   });
 }

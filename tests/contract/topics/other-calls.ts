@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { noteAndHold } from '../support/note.js';
+import { noteAndCompare } from '../support/note.js';
 import { parsed, type Response, type Subject } from '../support/subject.js';
 import type { Users } from '../support/users.js';
 
@@ -27,8 +27,8 @@ export function otherCallsContract(subject: () => Subject, users: Users = 'users
       expect(status).toBe(500);
       expect(detail).toMatch(/^'\w+Handler' object has no attribute 'handle_\w+'$/);
       expect(await subject().lab.upstreams.count(provider)).toBe(before);
-      await subject().recovered(provider);
-      noteAndHold(subject(), `${status} ${detail}`);
+      await subject().waitForRecovery(provider);
+      noteAndCompare(subject(), `${status} ${detail}`);
     });
 
     it('three such calls put a healthy provider into cooldown on every node', async () => {

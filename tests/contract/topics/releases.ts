@@ -28,7 +28,7 @@ export function releasesContract(subject: () => Subject): void {
       const limited = await subject().chat({ model: 'alpha/chat-model' });
       await lab.upstreams.revert();
       expect(limited).toMatchObject({ status: has('upstream-429-is-500') ? 500 : 429, json: { detail: expect.stringContaining('429') } });
-      await subject().recovered('alpha');
+      await subject().waitForRecovery('alpha');
     });
 
     it('from 0.99.92 on, listed models have max_request_tokens', async () => {

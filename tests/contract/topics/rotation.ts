@@ -41,7 +41,7 @@ export function rotationContract(subject: () => Subject): void {
       // The key lives 60 seconds longer than the cooldown.
       expect(ttl).toBeLessThanOrEqual(66);
       // The cooldown ends by itself on every node.
-      await subject().recovered('gamma');
+      await subject().waitForRecovery('gamma');
     });
 
     it('if all members fail, the response is 429 with an error in the form of a completion', async () => {
@@ -77,7 +77,7 @@ export function rotationContract(subject: () => Subject): void {
       const response = await subject().chat({ model: 'alpha/chat-model' });
       await lab.upstreams.revert();
       expect(response.status).toBe(500);
-      await subject().recovered('alpha');
+      await subject().waitForRecovery('alpha');
     });
   });
 }

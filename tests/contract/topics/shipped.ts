@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { noteAndHold } from '../support/note.js';
+import { noteAndCompare } from '../support/note.js';
 import type { Subject } from '../support/subject.js';
 
 const BROKEN = { status: 500, text: 'Internal Server Error' };
@@ -19,7 +19,7 @@ export function shippedContract(subject: () => Subject): void {
       const { status, detail } = z
         .looseObject({ 'contract-openai': z.looseObject({ status: z.string(), detail: z.string() }) })
         .parse(json)['contract-openai'];
-      noteAndHold(subject(), `${status}: ${detail}`);
+      noteAndCompare(subject(), `${status}: ${detail}`);
     });
 
     it('/api/v1/completions responds 500', async () => {

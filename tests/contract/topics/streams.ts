@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { noteAndHold } from '../support/note.js';
+import { noteAndCompare } from '../support/note.js';
 import type { Response, Subject } from '../support/subject.js';
 
 const lines = ({ text }: Response): readonly string[] => text.split('\n').filter((line) => line !== '');
@@ -29,8 +29,8 @@ export function streamsContract(subject: () => Subject): void {
       const response = await stream('gamma');
       expect(response.status).toBe(200);
       expect(lines(response)).toEqual([expect.stringMatching(/^data: \{"error": ?"name 'logging' is not defined"\}$/)]);
-      await subject().recovered('gamma');
-      noteAndHold(subject(), lines(response).join(' '));
+      await subject().waitForRecovery('gamma');
+      noteAndCompare(subject(), lines(response).join(' '));
     });
 
     it('a rejected stream has status 200 and one error line, and starts a cooldown on every node at once', async () => {
@@ -51,7 +51,7 @@ export function streamsContract(subject: () => Subject): void {
       await lab.upstreams.revert();
       expect(cut.status).toBe(200);
       expect(cut.text).not.toMatch(/"finish_reason": ?"stop"/);
-      await subject().recovered('beta');
+      await subject().waitForRecovery('beta');
     });
   });
 }

@@ -1,7 +1,7 @@
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { type Hop, wholeOf } from '../../../packages/lab/src/net/hop.js';
+import { bufferRequest, type Hop } from '../../../packages/lab/src/net/hop.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 
@@ -12,7 +12,7 @@ const repeatsCached: Hop = (request, response, sendOn) => {
   // Other requests pass through, because a delayed stream would be a separate fault.
   if (request.method !== 'POST' || request.url?.startsWith('/api/u/') !== true) return false;
   const respond = async (): Promise<void> => {
-    const whole = await wholeOf(request);
+    const whole = await bufferRequest(request);
     const first = await sendOn(whole);
     (await sendOn(whole)).resume();
     await sleep(HELD_BACK_MS);

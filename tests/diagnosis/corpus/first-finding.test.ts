@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { chooseRecords } from '../../../tools/corpus/choose.js';
 import { readPacks } from '../../../tools/corpus/store.js';
 import { firstWordOf } from '../../../tools/first-word/first-word.js';
-import { drawn, isWhole } from '../../support/sample.js';
+import { drawSample, takesAllCases } from '../../support/sample.js';
 
 const packs = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'));
 const all = chooseRecords(packs, { patterns: [], fifth: false });
@@ -67,7 +67,7 @@ test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])(
 const SEED = 35;
 const isLookalike = (name: string): boolean => packs.some((pack) => pack.name === 'lookalikes' && pack.records.has(name));
 const [lookalikes, others] = partition(all, ({ name }) => isLookalike(name));
-const sample = [...drawn(others, 12, SEED), ...(isWhole() ? lookalikes : [])];
+const sample = [...drawSample(others, 12, SEED), ...(takesAllCases() ? lookalikes : [])];
 
 describe(`no early finding is retracted (${sample.length} of ${all.length} records)`, () => {
   test.each(sample)('$name', (record) => expect(firstWordOf(record).takenBack).toEqual([]));

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 import { diagnoseLab } from '../clusters/diagnose-lab.js';
-import { allCases, isWaitedFor } from './fault-cases.js';
+import { allCases, isSlowFaultCase } from './fault-cases.js';
 
 const tool = new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url).pathname;
 const seed = scenarioSeed();
-const candidates = allCases.filter((one) => !isWaitedFor(one));
-const cases = drawn(candidates, 1, seed);
+const candidates = allCases.filter((one) => !isSlowFaultCase(one));
+const cases = drawSample(candidates, 1, seed);
 
 describe(`a record is enough to reproduce a fault (${sampleText(cases.length, candidates.length, seed)})`, () => {
   it.each(cases)('$name', async ({ name }) => {

@@ -1,7 +1,7 @@
 import type { Fault } from '../../../packages/lab/src/faults/define-fault.js';
 import { allFaults, faultTargets } from '../../../packages/lab/src/faults/registry.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
-import { drawn } from '../../support/sample.js';
+import { drawSample } from '../../support/sample.js';
 
 /** A fault at one of its possible targets. */
 export interface FaultCase {
@@ -11,7 +11,7 @@ export interface FaultCase {
   readonly place: string;
 }
 
-export const isWaitedFor = ({ fault }: FaultCase): boolean => fault.waits;
+export const isSlowFaultCase = ({ fault }: FaultCase): boolean => fault.waits;
 
 /** Every fault of the catalogue at every target of a three-node lab, in the order of the catalogue. */
 export const allCases: readonly FaultCase[] = allFaults.flatMap((fault) =>
@@ -26,9 +26,9 @@ export const allCases: readonly FaultCase[] = allFaults.flatMap((fault) =>
 const SAMPLE_SIZE = 6;
 
 /** Draws a sample of the faults that need no waiting, and returns share `nth` of `of`, so that parallel files get equal shares. */
-export const share = (nth: number, of: number, seed: number): readonly FaultCase[] =>
-  drawn(
-    allCases.filter((one) => !isWaitedFor(one)),
+export const shareOfFaultCases = (nth: number, of: number, seed: number): readonly FaultCase[] =>
+  drawSample(
+    allCases.filter((one) => !isSlowFaultCase(one)),
     SAMPLE_SIZE,
     seed,
   ).filter((_, index) => index % of === nth);

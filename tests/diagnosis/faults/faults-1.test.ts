@@ -1,3 +1,3 @@
-import { judgeShare } from './judge-share.js';
+import { testShareOfFaults } from './judge-share.js';
 
-judgeShare(0, 2);
+testShareOfFaults(0, 2);

@@ -1,3 +1,3 @@
-import { judgeShare } from './judge-share.js';
+import { testShareOfFaults } from './judge-share.js';
 
-judgeShare(1, 2);
+testShareOfFaults(1, 2);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import { allFaults } from '../../../packages/lab/src/faults/registry.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
 
 const tool = new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url).pathname;
@@ -15,7 +15,7 @@ const candidates = allFaults.filter(({ waits }) => !waits);
 /** The other files in this folder use the library. This one tests the path from a command line to an exit code. */
 const SAMPLE = 1;
 const seed = scenarioSeed();
-const faults = drawn(candidates, SAMPLE, seed);
+const faults = drawSample(candidates, SAMPLE, seed);
 
 /** Runs `diagnose` in a lab with one shell command, as a user would. */
 const diagnoseIn = (fault: readonly string[]) =>

@@ -1,3 +1,3 @@
-import { eachComesAndGoes } from './inject-and-revert.js';
+import { testInjectAndRevert } from './inject-and-revert.js';
 
-eachComesAndGoes('playbook');
+testInjectAndRevert('playbook');

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { eachComesAndGoes } from './inject-and-revert.js';
+import { testInjectAndRevert } from './inject-and-revert.js';
 
 // tests/diagnosis/clusters also injects faults at other targets and before the nodes start, and diagnoses them.
-eachComesAndGoes('aisbf-0.99');
+testInjectAndRevert('aisbf-0.99');
 
 it('injects several faults at once into a lab with random names, each at its canonical target', async () => {
   const faults = ['node-on-sqlite:aisbf-1', 'node-memory-cache:aisbf-1', 'node-down:aisbf-2', 'token-scope-mcp:bob'];

@@ -7,7 +7,7 @@ import type { LabContract } from '../../../packages/lab/src/lab-options.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { portless } from '../../lab/client.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
 /** Only these faults change the cluster file: they are mistakes in the file, or they need TLS or a declared limit. */
@@ -24,10 +24,10 @@ const FAULTS_THAT_CHANGE_FILE = [
 const SAMPLE_SIZE = 8;
 
 /** Tests that each fault is active at its default target only between its injection and its revert. All faults share one lab. */
-export function eachComesAndGoes(contract: LabContract): void {
+export function testInjectAndRevert(contract: LabContract): void {
   const seed = scenarioSeed();
   const possible = allFaults.filter((fault) => fault.at === 'none' || fault.targets(labSpec({ nodes: 2, contract })).length > 0);
-  const cases = drawn(possible, SAMPLE_SIZE, seed);
+  const cases = drawSample(possible, SAMPLE_SIZE, seed);
   describe(`in a running lab with the contract ${contract} (${sampleText(cases.length, possible.length, seed)})`, () => {
     let lab: Lab;
     let healthy: string;

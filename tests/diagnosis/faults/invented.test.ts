@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { StandingLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/score/standing-lab.js';
 import { drawFailures } from '../../../tools/invent/draw.js';
 import { expectationOf } from '../../../tools/invent/expectation.js';
 import { judge } from '../../../tools/invent/judge.js';
@@ -9,7 +9,7 @@ import { tryFailure } from '../../../tools/invent/try-failure.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
 const seed = scenarioSeed();
-const labs = new StandingLab(SMALL_LAB);
+const labs = new ReusableLab(SMALL_LAB);
 afterAll(() => labs.drop());
 
 /** The sample has one HTTP failure and one store failure. Neither depends on chance or on this machine's speed. */

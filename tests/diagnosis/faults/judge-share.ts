@@ -1,23 +1,23 @@
 import { afterAll, afterEach, describe, it } from 'vitest';
-import { StandingLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/score/standing-lab.js';
 import { expectDiagnosed } from '../../support/with-fault.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
-import { share } from './fault-cases.js';
+import { shareOfFaultCases } from './fault-cases.js';
 
 /** After this many faults, a new lab with other random names and another order replaces the current one. */
 const FAULTS_PER_LAB = 8;
 
 /** Tests that each fault of one share gives its expected finding and no other, in a three-node lab with random names and order. */
-export function judgeShare(nth: number, of: number): void {
+export function testShareOfFaults(nth: number, of: number): void {
   const seed = scenarioSeed();
-  const labs = new Map<number, StandingLab>();
-  const labOf = (index: number): StandingLab => {
+  const labs = new Map<number, ReusableLab>();
+  const labOf = (index: number): ReusableLab => {
     const labIndex = Math.floor(index / FAULTS_PER_LAB);
-    const known = labs.get(labIndex) ?? new StandingLab({ nodes: 3, engine: 'native', disguise: { seed: seed + labIndex } });
+    const known = labs.get(labIndex) ?? new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed: seed + labIndex } });
     labs.set(labIndex, known);
     return known;
   };
-  const cases = share(nth, of, seed);
+  const cases = shareOfFaultCases(nth, of, seed);
 
   describe(`faults, share ${nth + 1} of ${of}: ${cases.length} drawn (AISBF_CHECK_SEED=${seed})`, () => {
     afterEach(async ({ task }) => {

@@ -8,7 +8,7 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { history } from '../../../packages/nightly/src/commands/history-run.js';
 import { nightly } from '../../../packages/nightly/src/commands/nightly-run.js';
 import { type Receivers, startReceivers } from '../../integrations/nightly/receivers.js';
-import { isWhole } from '../../support/sample.js';
+import { takesAllCases } from '../../support/sample.js';
 
 /** The active faults in each of 14 nightly runs. */
 const ALL_NIGHTS: readonly (readonly string[])[] = [
@@ -31,7 +31,7 @@ const home = process.cwd();
 /** If set, the reports and records are copied to this folder. `npm run update -- picture` uses that. */
 const kept = process.env['AISBF_CHECK_KEEP_NIGHTS'];
 /** An ordinary run takes the first half. */
-const NIGHTS = isWhole() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
+const NIGHTS = takesAllCases() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
 const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
 /** The other version is tolerated until the ninth night. */
 const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(9)}" }\n`;

@@ -5,7 +5,7 @@ import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { keptRecord } from '../../support/kept-record.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { diagnoseLab, scenarioSeed } from '../clusters/diagnose-lab.js';
 
 /**
@@ -40,7 +40,7 @@ const possible = allFaults
   .filter(({ id, waits }) => !waits && !ONCE_ONLY.includes(id))
   .map((fault) => [fault.id, twoTargets(fault).map((target) => `${fault.id}:${target}`)] as const)
   .filter(([, faults]) => faults.length === 2);
-const cases = drawn(possible, SAMPLE, seed);
+const cases = drawSample(possible, SAMPLE, seed);
 
 interface Blame {
   readonly symptom: string | null;

@@ -1,16 +1,16 @@
 import { describe, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { expectFound } from '../../support/with-fault.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
-import { allCases, isWaitedFor } from './fault-cases.js';
+import { allCases, isSlowFaultCase } from './fault-cases.js';
 
 /** The slowest faults take 3 minutes, and must not time out on a machine that is half as fast. */
 const TIMEOUT_MS = 600_000;
 const seed = scenarioSeed();
 const SAMPLE = 1;
-const possible = allCases.filter(isWaitedFor);
-const cases = drawn(possible, SAMPLE, seed);
+const possible = allCases.filter(isSlowFaultCase);
+const cases = drawSample(possible, SAMPLE, seed);
 
 /** The tests run concurrently, each in its own lab, because they mostly wait. */
 describe.concurrent(`faults that need waiting (${sampleText(cases.length, possible.length, seed)})`, () => {

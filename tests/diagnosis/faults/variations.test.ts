@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../../packages/lab/src/variations/programs.js';
 import { allVariations } from '../../../packages/lab/src/variations/registry.js';
 import { brokenVerdictRules } from '../../../tools/corpus/verdict-rules.js';
-import { drawn } from '../../support/sample.js';
+import { drawSample } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
@@ -17,12 +17,12 @@ const seed = scenarioSeed();
 /** The variations that do not depend on this machine's speed, and whose programs are installed. */
 const steady = allVariations.filter(({ unsteady, needs = [] }) => !unsteady && needs.every(findProgram));
 // A nightly run also takes only one of each, because a separate job runs them all.
-const withProgram = drawn(
+const withProgram = drawSample(
   steady.filter(({ needs }) => needs !== undefined),
   1,
   seed,
 ).slice(0, 1);
-const without = drawn(
+const without = drawSample(
   steady.filter(({ needs }) => needs === undefined),
   1,
   seed,

@@ -1,4 +1,4 @@
-import { isAmong } from '../../../packages/lab/src/faults/define-fault.js';
+import { isFaultListed } from '../../../packages/lab/src/faults/define-fault.js';
 import type { FaultCase } from '../faults/fault-cases.js';
 
 /** A rule for faults that disable a part of a cluster, so that other faults in that part cannot be observed. */
@@ -99,5 +99,5 @@ const masks: readonly Mask[] = [
 
 /** Returns why the fault `by` hides the fault `masked`, or undefined if `masked` must still be found. */
 export function whyMasked(masked: FaultCase, by: FaultCase): string | undefined {
-  return masks.find((mask) => isAmong(by.fault, mask.by) && mask.hides(masked, by))?.why;
+  return masks.find((mask) => isFaultListed(by.fault, mask.by) && mask.hides(masked, by))?.why;
 }

@@ -8,16 +8,16 @@ import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js
 import { shellQuote } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
-import { StandingLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/score/standing-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
-import { allCases, isWaitedFor } from '../faults/fault-cases.js';
+import { allCases, isSlowFaultCase } from '../faults/fault-cases.js';
 
 const SAMPLE = 20;
 const seed = scenarioSeed();
-const candidates = allCases.filter((one) => !isWaitedFor(one));
-const cases = drawn(candidates, SAMPLE, seed);
+const candidates = allCases.filter((one) => !isSlowFaultCase(one));
+const cases = drawSample(candidates, SAMPLE, seed);
 
 const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
 
@@ -109,7 +109,7 @@ async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]>
 }
 
 describe(`the next command prints something else with the fault than without it (${sampleText(cases.length, candidates.length, seed)})`, () => {
-  const standing = new StandingLab({ nodes: 3, engine: 'native', disguise: { seed } });
+  const standing = new ReusableLab({ nodes: 3, engine: 'native', disguise: { seed } });
   afterAll(() => standing.drop());
 
   for (const { name, fault, place } of cases) {

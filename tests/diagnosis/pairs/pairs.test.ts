@@ -6,7 +6,7 @@ import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { keptRecord } from '../../support/kept-record.js';
 import { diagnoseLab, scenarioSeed } from '../clusters/diagnose-lab.js';
-import { allCases, type FaultCase, isWaitedFor } from '../faults/fault-cases.js';
+import { allCases, type FaultCase, isSlowFaultCase } from '../faults/fault-cases.js';
 import { whyMasked } from './masking.js';
 
 const PAIRS = Number(process.env['AISBF_CHECK_PAIR_COUNT'] ?? 40);
@@ -18,7 +18,7 @@ const MAX_DRAWS = 10;
 
 const seed = scenarioSeed();
 const random = seededRandom(seed);
-const possible = allCases.filter((one) => !isWaitedFor(one));
+const possible = allCases.filter((one) => !isSlowFaultCase(one));
 const matrix: string[] = [];
 let right = 0;
 

@@ -66,7 +66,12 @@ export const sendableTo = ({ nodes, identities, routes }: SimulatedCluster): rea
   );
 
 /** Sends a request: a balancer chooses a node, and a rotation a provider. */
-export const sent = ({ node, ...request }: Sendable, at: number, random: Random, { nodes }: SimulatedCluster): SimulatedRequest => ({
+export const simulateRequest = (
+  { node, ...request }: Sendable,
+  at: number,
+  random: Random,
+  { nodes }: SimulatedCluster,
+): SimulatedRequest => ({
   ...request,
   at,
   reachedProvider: drawOne(random, request.providers),
@@ -93,5 +98,5 @@ export function drawRequests(
 ): readonly SimulatedRequest[] {
   const once = design === 'spread' ? spread(sendableTo(cluster)) : sendableTo(cluster);
   const all = Array.from({ length: repeats }, () => once).flat();
-  return shuffled(random, all).map((request, at) => sent(request, at, random, cluster));
+  return shuffled(random, all).map((request, at) => simulateRequest(request, at, random, cluster));
 }

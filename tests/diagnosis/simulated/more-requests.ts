@@ -1,8 +1,8 @@
-import { comparison } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
+import { CASE_COMPARISON_OPTIONS } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
 import { observationsOf } from '../../../packages/aisbf-check/src/diagnose/locate/cases/observations.js';
 import { informativeRequests } from '../../../packages/aisbf-check/src/diagnose/locate/next-requests.js';
 import type { JudgedCase } from '../../../packages/aisbf-check/src/judge/run-view.js';
-import { sendableTo, sent } from './cluster.js';
+import { sendableTo, simulateRequest } from './cluster.js';
 import { drawOne, type Random, shuffled } from './draw.js';
 import type { Outcome } from './hidden-cause.js';
 import { testCaseOf, testCasesOf } from './locate-world.js';
@@ -21,9 +21,10 @@ export function withMoreRequests(world: World, count: number, random: Random): W
   const candidates = observed(sendable.map((request) => testCaseOf(request, 1, 1)));
   for (let left = count; left > 0; left -= BATCH_SIZE) {
     const size = Math.min(left, BATCH_SIZE);
-    const chosen = informativeRequests(observed(testCasesOf(outcomes)), candidates, comparison).slice(0, size);
+    const chosen = informativeRequests(observed(testCasesOf(outcomes)), candidates, CASE_COMPARISON_OPTIONS).slice(0, size);
     const requests = Array.from({ length: size }, (_, index) => sendable[chosen[index] ?? -1] ?? drawOne(random, sendable));
-    for (const request of requests) outcomes.push(outcomeOf(world, sent(request, outcomes.length, random, world.cluster), random));
+    for (const request of requests)
+      outcomes.push(outcomeOf(world, simulateRequest(request, outcomes.length, random, world.cluster), random));
   }
   return { ...world, outcomes };
 }

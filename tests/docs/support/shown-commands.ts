@@ -36,7 +36,7 @@ export function withOutputs(page: string, outputs: readonly string[]): string {
 }
 
 /** Masks what varies between runs: hashes, numbers and the spaces that align them. */
-export const inForm = (line: string): string =>
+export const maskVaryingParts = (line: string): string =>
   line
     .replace(/[0-9a-f]{16,}/g, 'H')
     .replace(/\d+/g, 'N')
@@ -45,13 +45,13 @@ export const inForm = (line: string): string =>
 
 /** Returns the shown lines that a run did not print in the order shown. `...` stands for omitted lines. */
 export function missingLines(shown: string, printed: string): readonly string[] {
-  const lines = printed.split('\n').map(inForm);
+  const lines = printed.split('\n').map(maskVaryingParts);
   let from = 0;
   return shown
     .split('\n')
     .filter((line) => line.trim() !== '' && line.trim() !== '...')
     .filter((line) => {
-      const index = lines.indexOf(inForm(line), from);
+      const index = lines.indexOf(maskVaryingParts(line), from);
       if (index === -1) return true;
       from = index + 1;
       return false;

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { alertSchema } from '../../../packages/nightly/src/alerts/alert-schema.js';
-import { aWorkspace, type Ran, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type Receivers, startReceivers } from './receivers.js';
 
@@ -35,7 +35,7 @@ const notify = `notify:
 `;
 
 /** Runs `nightly` once. Unless `isHealthy` is set, the third node fails to list models. */
-async function runNightly(isHealthy: boolean): Promise<Ran> {
+async function runNightly(isHealthy: boolean): Promise<CommandOutput> {
   const [first, second, third] = healthy;
   const nodes = [first, second, isHealthy ? third : failing].flatMap((node) => node ?? []);
   await workspace.write('aisbf-check.yaml', `${tinyClusterFile(nodes)}${notify.replaceAll('API', receivers.url)}`);

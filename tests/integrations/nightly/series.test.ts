@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { aWorkspace, type Ran, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type Receivers, startReceivers } from './receivers.js';
 
@@ -26,7 +26,7 @@ afterAll(async () => {
   await workspace[Symbol.asyncDispose]();
 });
 
-const run = (...words: readonly string[]): Promise<Ran> => workspace.runWith({ SLACK: `${receivers.url}/slack` }, ...words);
+const run = (...words: readonly string[]): Promise<CommandOutput> => workspace.runWith({ SLACK: `${receivers.url}/slack` }, ...words);
 const page = (): Promise<string> => readFile(join(workspace.folder, 'reports', 'report.html'), 'utf8');
 const recordsOfCluster = async (): Promise<readonly string[]> =>
   (await readdir(join(workspace.folder, 'reports'))).filter((name) => name.endsWith('.ndjson')).toSorted();

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { aWorkspace, type Ran, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, type CommandOutput, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type S3Server, startS3Server } from './s3-server.js';
 
@@ -31,7 +31,7 @@ afterAll(async () => {
   await workspace[Symbol.asyncDispose]();
 });
 
-const runNightly = (env: Readonly<Record<string, string>>): Promise<Ran> =>
+const runNightly = (env: Readonly<Record<string, string>>): Promise<CommandOutput> =>
   workspace.runWith(env, 'nightly', '--check', 'node-health', '--upload', `s3://${BUCKET}/nights`);
 const records = async () => (await readdir(join(workspace.folder, 'reports'))).filter((name) => name.endsWith('.ndjson'));
 const uploadedKeys = async () => (await client.send(new ListObjectsV2Command({ Bucket: BUCKET }))).Contents?.map(({ Key }) => Key) ?? [];

@@ -6,7 +6,7 @@ import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { dueAlerts } from '../../../packages/nightly/src/alerts/due-alerts.js';
-import { type DueFor, type Notified, sendThroughAll } from '../../../packages/nightly/src/alerts/send-through-all.js';
+import { type DueFor, type NotifyTarget, sendThroughAll } from '../../../packages/nightly/src/alerts/send-through-all.js';
 import type { Episode } from '../../../packages/nightly/src/history/episodes.js';
 import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
@@ -37,7 +37,7 @@ afterEach(() => store[Symbol.dispose]());
 
 /** Sends the notifications of one run and returns its stderr. */
 async function sendNotifications(
-  channels: Partial<Notified['notify']>,
+  channels: Partial<NotifyTarget['notify']>,
   episodes: readonly Episode[],
   env = {},
   limit = startTimeLimit(),

@@ -79,5 +79,5 @@ test('fleet --proxy reaches nodes that only the proxy knows', async () => {
   await workspace.write('far.yaml', tinyClusterFile([node]).replace(node.url, 'http://node.test'));
   await workspace.write('fleet.yaml', 'clusters: [far.yaml]\n');
   expect(await workspace.run('fleet', 'fleet.yaml', '--check', 'node-health', '--proxy', proxy.url)).toMatchObject({ exitCode: 0 });
-  expect(proxy.asked).toContain('GET http://node.test/health');
+  expect(proxy.requests).toContain('GET http://node.test/health');
 });

@@ -3,7 +3,7 @@ import { Agent, request } from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { type BalancerOptions, startBalancer } from '../../../packages/lab/src/net/balancer.js';
-import { nobody, sayingServer, streamingServer } from './support/http-server.js';
+import { closedEndpoint, startRequestEchoServer, streamingServer } from './support/http-server.js';
 
 const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
 
@@ -20,7 +20,7 @@ async function send(url: string, headers: Record<string, string> = {}) {
 }
 
 test('uses strict round robin, and names the upstream in a header', async () => {
-  const upstreams = await Promise.all(['a', 'b', 'c'].map(async (name) => ({ name, endpoint: await sayingServer(name) })));
+  const upstreams = await Promise.all(['a', 'b', 'c'].map(async (name) => ({ name, endpoint: await startRequestEchoServer(name) })));
   const balancer = await balancerOver({ upstreams, header: 'x-test-upstream' });
   const responses = [];
   for (const turn of [1, 2, 3, 4, 5, 6]) responses.push(await send(`${balancer.url}/path?turn=${turn}`));
@@ -32,8 +32,8 @@ test('uses strict round robin, and names the upstream in a header', async () => 
 test('responds 502 with the name of an unreachable upstream, and tries no other', async () => {
   const balancer = await balancerOver({
     upstreams: [
-      { name: 'dead', endpoint: await nobody() },
-      { name: 'alive', endpoint: await sayingServer('alive') },
+      { name: 'dead', endpoint: await closedEndpoint() },
+      { name: 'alive', endpoint: await startRequestEchoServer('alive') },
     ],
     header: 'x-test-upstream',
   });
@@ -46,8 +46,8 @@ test('responds 502 with the name of an unreachable upstream, and tries no other'
 });
 
 test('applies settings while it runs, and revert restores the original ones', async () => {
-  const one = { name: 'one', endpoint: await sayingServer('one') };
-  const two = { name: 'two', endpoint: await sayingServer('two') };
+  const one = { name: 'one', endpoint: await startRequestEchoServer('one') };
+  const two = { name: 'two', endpoint: await startRequestEchoServer('two') };
   const balancer = await balancerOver({ upstreams: [one], header: 'x-test-upstream' });
   balancer.setUpstreams([two]);
   balancer.setHeader(undefined);
@@ -110,7 +110,7 @@ test.each([false, true])('aborts the response to the client if the upstream abor
 });
 
 test('keeps client connections alive', async () => {
-  const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: await sayingServer('a') }] });
+  const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: await startRequestEchoServer('a') }] });
   let connections = 0;
   const dispatcher = new Agent({ connections: 1 }).on('connect', () => {
     connections += 1;

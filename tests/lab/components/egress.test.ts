@@ -4,7 +4,7 @@ import { ProxyAgent, request } from 'undici';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { type Egress, startEgress } from '../../../packages/lab/src/net/egress.js';
-import { sayingServer } from './support/http-server.js';
+import { startRequestEchoServer } from './support/http-server.js';
 
 const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
 
@@ -13,7 +13,7 @@ let egress: Egress;
 beforeEach(async () => {
   egress = await startEgress({
     node: 'n1',
-    hosts: { 'one.internal': await sayingServer('one'), 'two.internal': await sayingServer('two') },
+    hosts: { 'one.internal': await startRequestEchoServer('one'), 'two.internal': await startRequestEchoServer('two') },
   });
   onTestFinished(() => egress.close());
 });
@@ -67,6 +67,6 @@ test.each(proxyModes)('a cut wire affects only its own host, %s', async (_way, s
 });
 
 test('a host can be redirected to another endpoint', async () => {
-  egress.setHost('one.internal', await sayingServer('other'));
+  egress.setHost('one.internal', await startRequestEchoServer('other'));
   expect(echoSchema.parse(JSON.parse((await absoluteForm('http://one.internal/')).body)).name).toBe('other');
 });

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
-import { monitorLine } from '../../../packages/lab/src/faults/observe/monitor-line.js';
+import { parseMonitorLine } from '../../../packages/lab/src/faults/observe/monitor-line.js';
 import { responsesWritten, watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
 import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
@@ -16,10 +16,10 @@ describe('a line of MONITOR', () => {
     ['+1339518083.107412 [0 lua] "del" "k"', { host: 'lua', command: 'DEL', key: 'k' }],
     ['+1339518083.107412 [0 127.0.0.1:1] "info"', { host: '127.0.0.1', command: 'INFO', key: '' }],
     ['+1339518083.107412 [0 127.0.0.1:1] "get" "a\\" \\"b\\\\\\r\\n\\xe9]"', { host: '127.0.0.1', command: 'GET', key: 'a" "b\\\r\né]' }],
-  ])('%s', (line, command) => expect(monitorLine(line)).toEqual(command));
+  ])('%s', (line, command) => expect(parseMonitorLine(line)).toEqual(command));
 
   it.each(['+OK', '-ERR unknown command', '$-1', '+1339518083.107412 [0 127.0.0.1:1]', ''])('%j is not a command', (line) =>
-    expect(monitorLine(line)).toBeUndefined(),
+    expect(parseMonitorLine(line)).toBeUndefined(),
   );
 });
 

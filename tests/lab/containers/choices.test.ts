@@ -5,7 +5,7 @@ import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseLab, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
-import { drawn } from '../../support/sample.js';
+import { drawSample } from '../../support/sample.js';
 import { expectDiagnosed } from '../../support/with-fault.js';
 import { describeDocker } from './support/when-docker.js';
 
@@ -43,7 +43,7 @@ describeDocker(`a lab behind HAProxy, on MariaDB and Valkey (AISBF_CHECK_SEED=${
     expect(await diagnoseLab(lab)).toMatchObject({ verdict: 'pass', findings: [] });
   });
 
-  it.each(drawn(BALANCER_FAULTS, 2, seed))('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
+  it.each(drawSample(BALANCER_FAULTS, 2, seed))('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
     const { fault, place: target } = findFault(id, lab.spec);
     await expectDiagnosed(lab, fault.on(lab, target));
   });

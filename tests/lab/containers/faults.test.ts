@@ -6,7 +6,7 @@ import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { diagnoseLab, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { expectDiagnosed } from '../../support/with-fault.js';
 import { type LabPool, startLabs } from './support/lab-pool.js';
 import { describeDocker } from './support/when-docker.js';
@@ -34,10 +34,10 @@ function pickTargets(): readonly (readonly [string, Fault, string])[] {
 }
 
 const possible = pickTargets();
-const cases = drawn(possible, SAMPLE, seed);
+const cases = drawSample(possible, SAMPLE, seed);
 
 /** An ordinary run tests only one of these, because nearly every request waits for a timeout. */
-const clusterWideCases = drawn(
+const clusterWideCases = drawSample(
   [
     ['node-cut-from-mysql', 'no-node-reaches-database'],
     ['node-cut-from-redis', 'every-chat-fails'],

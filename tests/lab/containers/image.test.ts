@@ -100,7 +100,7 @@ describeDocker('the image of aisbf-check', () => {
     const words = ['diagnose', '--proxy', 'env', '--check', 'node-health', '--record', 'reports/run.ndjson'];
     const trusted = await runImage(projectFolder, env, ...words);
     expect({ ...trusted, stdout: trusted.stdout.split('\n')[0] }).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^PASS/) });
-    expect(proxy.asked).toContain(`CONNECT ${host}:443`);
+    expect(proxy.requests).toContain(`CONNECT ${host}:443`);
     const { NODE_EXTRA_CA_CERTS: _, ...without } = env;
     expect(await runImage(projectFolder, without, ...words)).toMatchObject({
       exitCode: 1,

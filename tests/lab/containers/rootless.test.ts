@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
-import { type RootlessDocker, rootlessLack, startRootlessDocker } from './support/rootless-docker.js';
+import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
 
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const BIN = join(root, 'packages/aisbf-check/bin/aisbf-check.js');
-const skipReason = await rootlessLack();
+const skipReason = await whyRootlessIsUnavailable();
 
 describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason === undefined ? '' : ` (${skipReason})`}`, () => {
   let engine: RootlessDocker;

@@ -7,7 +7,7 @@ import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseLab, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
-import { drawn, isWhole, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText, takesAllCases } from '../../support/sample.js';
 import { expectDiagnosed } from '../../support/with-fault.js';
 import { startHaproxy } from './haproxy.js';
 import { keptBy, leftBehind } from './leftovers.js';
@@ -33,8 +33,8 @@ const possible = allFaults
   });
 /** An ordinary run tests this many faults and skips those that involve waiting. The nightly run tests all of them. */
 const SAMPLE = 2;
-const cases = drawn(
-  possible.filter(({ fault }) => isWhole() || !fault.waits),
+const cases = drawSample(
+  possible.filter(({ fault }) => takesAllCases() || !fault.waits),
   SAMPLE,
   seed,
 );

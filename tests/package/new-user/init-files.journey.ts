@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 import { withFault } from '../../support/with-fault.js';
 import { INIT_FILES, type InitFile } from './support/init-files.js';
@@ -18,7 +18,7 @@ const SAMPLE = 2;
 /** Tests the files that `init` writes, on a healthy cluster and on faulty ones. */
 export function initFiles(get: GetWorld): void {
   const seed = scenarioSeed();
-  const files = drawn(INIT_FILES, SAMPLE, seed);
+  const files = drawSample(INIT_FILES, SAMPLE, seed);
   const written = new Map<InitFile, string>();
 
   /** Returns the folder of this file. On the first call, `init` writes the file against the healthy cluster. */

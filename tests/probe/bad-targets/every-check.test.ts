@@ -8,7 +8,7 @@ import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.j
 import type { ResultStatus } from '../../../packages/aisbf-check/src/model/test-result.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { drawn, sampleText } from '../../support/sample.js';
+import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 import { allAt, badEvidence, clusterOf, runAgainst } from './run-against.js';
 import { renderTable } from './table.js';
@@ -83,7 +83,7 @@ describe.each(badTargets)('$name', (target) => {
 const partly = badTargets.filter(({ whole }) => whole !== true);
 const SAMPLE = 4;
 const seed = scenarioSeed();
-const cases = drawn(partly, SAMPLE, seed);
+const cases = drawSample(partly, SAMPLE, seed);
 
 describe(`from chats alone (${sampleText(cases.length, partly.length, seed)})`, () => {
   test.each(cases)('$name does not pass', async (target) => {

@@ -1,5 +1,5 @@
 import { omit } from 'es-toolkit';
-import { loggedIn } from '../../../packages/lab/src/dashboard.js';
+import { logInToDashboard } from '../../../packages/lab/src/dashboard.js';
 import type { Lab, Proof } from '../../../packages/lab/src/lab.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { identityOf } from '../../../packages/lab/src/spec/spec.js';
@@ -67,7 +67,7 @@ export const AUTH_LOOKALIKES: readonly Lookalike[] = [
     inject: (injector, lab) =>
       injector.proxyNode(lab.node(FAULTY_NODE), (request) => ({ ...request, headers: omit(request.headers, ['cookie']) })),
     async prove(lab) {
-      const cookie = await loggedIn(lab, lab.node(HEALTHY_NODE), identityOf(lab.spec, 'probe'));
+      const cookie = await logInToDashboard(lab, lab.node(HEALTHY_NODE), identityOf(lab.spec, 'probe'));
       return allOf(
         await responds('through the proxy', send(`${lab.node(FAULTY_NODE).url}/dashboard`, { cookie }), /^(30\d|401)/),
         await responds('on the node', send(`${ownUrl(lab, FAULTY_NODE)}/dashboard`, { cookie }), /^200/),

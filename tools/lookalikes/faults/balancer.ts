@@ -1,4 +1,4 @@
-import { piecesOfStream } from '../../../packages/lab/src/faults/observe/stream.js';
+import { countStreamChunks } from '../../../packages/lab/src/faults/observe/stream.js';
 import { startEdge } from '../../../packages/lab/src/net/edge.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { EDIT_KEY } from '../injector.js';
@@ -66,8 +66,8 @@ export const BALANCER_LOOKALIKES: readonly Lookalike[] = [
     },
     async prove(lab) {
       const { url, wires } = lab.node(FAULTY_NODE);
-      const behindBalancer = await piecesOfStream(lab, `http://127.0.0.1:${wires.balancer.port}`);
-      const direct = await piecesOfStream(lab, url);
+      const behindBalancer = await countStreamChunks(lab, `http://127.0.0.1:${wires.balancer.port}`);
+      const direct = await countStreamChunks(lab, url);
       return { inForce: behindBalancer < direct, seen: `a stream reaches the balancer in ${behindBalancer} pieces, a client in ${direct}` };
     },
   },

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { retry } from 'es-toolkit';
-import { forgetKeys } from '../../../packages/lab/src/faults/forget-keys.js';
+import { deleteRedisKeys } from '../../../packages/lab/src/faults/forget-keys.js';
 import { keysWrittenBy } from '../../../packages/lab/src/faults/observe/response-keys.js';
 import type { Lab, Proof } from '../../../packages/lab/src/lab.js';
 import { startRedis } from '../../../packages/lab/src/stores/redis.js';
@@ -43,7 +43,7 @@ export const CACHE_LOOKALIKES: readonly Lookalike[] = [
     cause: 'A cleanup job deletes the keys that match aisbf:*. Another application flushes its own Redis database, which does no harm.',
     observeMs: 5000,
     inject(injector, lab) {
-      injector.repeat(700, () => forgetKeys(lab, 'aisbf:'));
+      injector.repeat(700, () => deleteRedisKeys(lab, 'aisbf:'));
       injector.repeat(2000, () => lab.redis.commandIn(OTHER_APPLICATIONS_DATABASE, 'FLUSHDB'));
     },
     async prove({ redis }) {

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { omit, retry } from 'es-toolkit';
 import { z } from 'zod';
-import { chatOn } from '../../../packages/lab/src/faults/observe/chat.js';
+import { sendUniqueChat } from '../../../packages/lab/src/faults/observe/chat.js';
 import { keysWrittenBy } from '../../../packages/lab/src/faults/observe/response-keys.js';
-import { without } from '../../../packages/lab/src/faults/setup-edits.js';
+import { withoutKey } from '../../../packages/lab/src/faults/setup-edits.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { FAULTY_NODE, HEALTHY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, ownUrl, responds, sometimesGets, takesAtLeast } from '../proofs.js';
@@ -95,7 +95,7 @@ export const NODE_LOOKALIKES: readonly Lookalike[] = [
     async inject(injector, lab) {
       const node = lab.node(FAULTY_NODE);
       // A second process with yesterday's files supplies what the cache stored yesterday.
-      const yesterday = await node.startWorker?.((setup) => ({ ...setup, rotations: without(setup.rotations, 'coding-thorough') }));
+      const yesterday = await node.startWorker?.((setup) => ({ ...setup, rotations: withoutKey(setup.rotations, 'coding-thorough') }));
       if (yesterday === undefined) throw new Error('Failed to start a second process of a node. Please use the native engine.');
       injector.onRevert(() => yesterday.stop());
       await injector.proxyNode(node, async (request) => {
@@ -152,8 +152,8 @@ export const NODE_LOOKALIKES: readonly Lookalike[] = [
       ),
     prove: async (lab) =>
       allOf(
-        await responds('the gateway', chatOn(lab, lab.node(FAULTY_NODE)), /^400.*not allowed/),
-        await responds('the node', chatOn(lab, { url: ownUrl(lab, FAULTY_NODE) }), /^200/),
+        await responds('the gateway', sendUniqueChat(lab, lab.node(FAULTY_NODE)), /^400.*not allowed/),
+        await responds('the node', sendUniqueChat(lab, { url: ownUrl(lab, FAULTY_NODE) }), /^200/),
       ),
   },
 ];

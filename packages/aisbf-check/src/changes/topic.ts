@@ -48,11 +48,11 @@ export const BALANCER: Suspect = { factor: 'entry', level: 'balancer' };
 export const EVERYTHING: Suspect = { factor: 'everything', level: '*' };
 
 /** Returns a sighting of one value, or an empty list if the value is undefined. */
-export const single = (component: Suspect, value: string | undefined, name = ''): readonly Sighting[] =>
+export const singleSighting = (component: Suspect, value: string | undefined, name = ''): readonly Sighting[] =>
   value === undefined ? [] : [{ component, name, values: { value } }];
 
-/** Builds the `compare` function for sightings from {@link single}. */
-export const bySingle =
+/** Builds the `compare` function for sightings from {@link singleSighting}. */
+export const compareSingleValue =
   (describe: (now: string, was: string, name: string) => Difference | undefined): Topic['compare'] =>
   ({ value: was = '' }, { value: now = '' }, name) =>
     [describe(now, was, name) ?? []].flat();
@@ -76,7 +76,7 @@ export function differingEntries(was: Values, now: Values): readonly Entry[] {
 }
 
 /** Builds the `compare` function for values from {@link setOf}. Its sentences read `no longer has rotation quick`. */
-export const bySet =
+export const compareSets =
   (noun: (name: string) => string, touches: (key: string, name: string) => readonly Suspect[] = () => []): Topic['compare'] =>
   (was, now, name) =>
     differingEntries(was, now).map((entry) => ({
@@ -86,7 +86,7 @@ export const bySet =
     }));
 
 /** Compares each field that both runs read. Its sentences read `has read_only ON (was OFF)`. */
-export const byFields = (was: Values, now: Values): readonly Difference[] =>
+export const compareFields = (was: Values, now: Values): readonly Difference[] =>
   differingEntries(was, now).flatMap((entry) =>
     entry.was === undefined || entry.now === undefined
       ? []

@@ -7,7 +7,7 @@ import { caseId } from '../model/case-id.js';
 import type { ConvergenceRequest, ProbeRequest, Step } from '../model/probe-request.js';
 import { planRun, type Selection } from '../probe/plan.js';
 import type { Cost } from './core/check.js';
-import { mostSends } from './core/retries.js';
+import { maxPollsWithin } from './core/retries.js';
 import { allChecks } from './registry.js';
 import { revocation } from './revocation/check.js';
 import { routeMatrix } from './route-matrix/check.js';
@@ -97,7 +97,7 @@ function mostRequests(sent: readonly ProbeRequest[]): number {
 function mostOf({ setup, changes, teardown, afterwards }: ConvergenceRequest): number {
   const sent = (steps: readonly Step[]): number => steps.filter(({ kind }) => kind === 'http').length;
   const watched = changes.flatMap(({ watchers, withinMs }) =>
-    watchers.map(({ first = [], ask: send }) => (first.length + sent([send])) * mostSends(withinMs)),
+    watchers.map(({ first = [], ask: send }) => (first.length + sent([send])) * maxPollsWithin(withinMs)),
   );
   return sent([...setup, ...changes.map(({ make }) => make), ...teardown, ...afterwards]) + watched.reduce((all, one) => all + one, 0);
 }

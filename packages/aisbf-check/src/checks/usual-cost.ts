@@ -9,17 +9,17 @@ import { usualCostParts } from '../specs/cost.js';
 import type { CheckContext, CostPart } from './core/check.js';
 import { chats, reads } from './core/cost-parts.js';
 import { allowed, globalIdentities, probedNodes, testUserOf, userIdentities } from './core/nodes.js';
-import { clients } from './isolation/clients.js';
-import { TIMES } from './isolation/words.js';
+import { concurrentClients } from './isolation/clients.js';
+import { CHATS_PER_CLIENT } from './isolation/words.js';
 import { WORKER_CONNECTIONS } from './node-health/steady.js';
-import { watches } from './node-health/watch.js';
-import { orderOf, roundOf } from './private-responses/rounds.js';
-import { subjectsOf } from './private-responses/subjects.js';
+import { watchRequests } from './node-health/watch.js';
+import { protectedPathRound, sendingOrderOf } from './private-responses/rounds.js';
+import { protectedPaths } from './private-responses/subjects.js';
 import { harmKind } from './probes/chat.js';
 import { toNode } from './probes/http.js';
 import { balancerRoots } from './scenarios/balancer-roots.js';
 import { usualControls, usualRouteChat } from './scenarios/chat-cells.js';
-import { notForHere } from './scenarios/convergence.js';
+import { whyChangesAreForbidden } from './scenarios/convergence.js';
 import { deliveryRequests } from './scenarios/delivery.js';
 import { connectionRequests } from './scenarios/new-connections.js';
 import { CONNECTIONS } from './separate-processes/workers.js';
@@ -42,7 +42,7 @@ const mayWrite = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && test
 const ifChanging =
   (requests: number): Estimate =>
   (_testCase, ctx) =>
-    mayWrite(ctx) && notForHere(ctx) === undefined ? [reads(requests)] : [];
+    mayWrite(ctx) && whyChangesAreForbidden(ctx) === undefined ? [reads(requests)] : [];
 
 const tokenProbes = (node: string | undefined, ctx: CheckContext): CostPart =>
   reads(globalIdentities(ctx.cluster).length, `tokens ${node}`);
@@ -63,7 +63,7 @@ const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
   return [
     reads(userIdentities(ctx.cluster).length > 0 ? WORKER_CONNECTIONS : 0),
     reads(deliveryRequests(ctx, toNode(node)).length),
-    reads(isWatched ? Math.round(watches(ctx, node).length * WATCHED_SHARE) : 0),
+    reads(isWatched ? Math.round(watchRequests(ctx, node).length * WATCHED_SHARE) : 0),
   ];
 };
 
@@ -79,7 +79,10 @@ const routeChat: Estimate = (testCase, ctx) => {
 
 const privateResponses: Estimate = ({ part }, ctx) => {
   const kind = part === 'kept' ? 'kept' : 'concurrent';
-  return [throughBalancer(ctx), ...subjectsOf(ctx).map((subject) => reads(orderOf(kind, roundOf(ctx, kind, subject)).length))];
+  return [
+    throughBalancer(ctx),
+    ...protectedPaths(ctx).map((subject) => reads(sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length)),
+  ];
 };
 
 const specs: Estimate = (testCase, ctx) => {
@@ -113,7 +116,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'shared-cache': ifSpending(({ part }) => (part === 'read' ? [chats(1)] : [])),
   'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [reads(1), chats(1)])),
   // The test cases without a node compare chats of other checks.
-  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [chats(clients(ctx).length * TIMES)])),
+  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [chats(concurrentClients(ctx).length * CHATS_PER_CLIENT)])),
   'balancer-parity': ({ node }, ctx) =>
     node === undefined ? [throughBalancer(ctx), reads(deliveryRequests(ctx, { kind: 'balancer' }).length)] : [connections(node, ctx)],
   'private-responses': privateResponses,

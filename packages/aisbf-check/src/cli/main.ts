@@ -20,8 +20,8 @@ import { EXIT } from './process/exit-codes.js';
 import { failureOf } from './process/failure.js';
 import type { Io } from './process/io.js';
 import { watchOutput } from './process/watch-output.js';
-import { grouped, OTHER_COMMANDS } from './registry/command-groups.js';
-import { addedCommands, packageWith } from './registry/command-packages.js';
+import { groupCommands, OTHER_COMMANDS } from './registry/command-groups.js';
+import { addedCommands, loadCommandPackage } from './registry/command-packages.js';
 import { replayCommand } from './replay/command.js';
 
 /** Wraps a stream so that printed `aisbf-check ...` commands are rewritten to the form in which the user started the tool. */
@@ -38,7 +38,7 @@ const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
 /** Returns the commands of optional packages. A package is loaded only if one of its commands is run; otherwise stubs fill the help. */
 async function commandsOfPackages(argv: readonly string[], io: Io): Promise<readonly Command[]> {
   const commandName = argv.find((word) => !word.startsWith('-')) ?? '';
-  const commandPackage = await packageWith(commandName, io.cwd);
+  const commandPackage = await loadCommandPackage(commandName, io.cwd);
   return (
     commandPackage?.commands({ Command, InvalidArgumentError, io, Option }) ??
     addedCommands.map(([name, description]) => new Command(name).description(description))
@@ -62,7 +62,7 @@ async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
     .commandsGroup(OTHER_COMMANDS)
     .helpCommand(true)
     .showSuggestionAfterError(true);
-  for (const command of grouped([
+  for (const command of groupCommands([
     initCommand(io),
     diagnoseCommand(io),
     gateCommand(io),

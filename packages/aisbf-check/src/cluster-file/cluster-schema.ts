@@ -5,10 +5,10 @@ import {
   amount,
   count,
   date,
+  externalValueSchemas,
   headerName,
   id,
   model,
-  outsideLeaves,
   positive,
   projection,
   query,
@@ -126,7 +126,7 @@ const consistencyItem = z.strictObject({
  * reported together with a misspelt key.
  */
 export function clusterSchema(sources: ValueSources) {
-  const { token, tokenIfSet, password, httpUrl, httpUrlIfSet, storeUrl, path, proxy } = outsideLeaves(sources);
+  const { token, tokenIfSet, password, httpUrl, httpUrlIfSet, storeUrl, path, proxy } = externalValueSchemas(sources);
   const tls = z.strictObject({
     ca: optional(path).describe('A PEM file with the authorities to trust, relative to this file.'),
     serverName: optional(text).describe('The name that the certificate must have. Default: the host of the address.'),

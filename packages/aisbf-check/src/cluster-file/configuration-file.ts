@@ -1,16 +1,16 @@
 import { dirname } from 'node:path';
 import type { z } from 'zod';
-import { type OutsideLeaves, outsideLeaves } from './leaves.js';
+import { type ExternalValueSchemas, externalValueSchemas } from './leaves.js';
 import { notifySchema } from './notify-schema.js';
 import { ClusterFileError, describeProblems } from './problem.js';
 import { problemsIn } from './problems-in.js';
 import { withLongWebhook } from './short-forms.js';
 import type { ValueSources } from './value-sources.js';
 import { readYaml } from './yaml-source.js';
-import { findingsOf } from './zod-problems.js';
+import { toValidationErrors } from './zod-problems.js';
 
 /** The schemas of single values that other configuration files share with the cluster file. */
-export interface SharedLeaves extends Pick<OutsideLeaves, 'token' | 'httpUrl'> {
+export interface SharedLeaves extends Pick<ExternalValueSchemas, 'token' | 'httpUrl'> {
   readonly notify: ReturnType<typeof notifySchema>;
 }
 
@@ -26,7 +26,7 @@ export interface ConfigurationFile<T> extends Omit<ValueSources, 'folder'> {
 
 /** Returns the shared schemas, which resolve variables and files from `sources`. */
 export function sharedLeaves(sources: ValueSources): SharedLeaves {
-  const { token, tokenIfSet, httpUrl, httpUrlIfSet } = outsideLeaves(sources);
+  const { token, tokenIfSet, httpUrl, httpUrlIfSet } = externalValueSchemas(sources);
   return { token, httpUrl, notify: notifySchema({ token: tokenIfSet, httpUrl: httpUrlIfSet }) };
 }
 
@@ -39,7 +39,7 @@ export function parseConfiguration<T>(text: string, { path, name, page, schema, 
   const fileSchema = schema(sharedLeaves({ ...sources, folder: dirname(path) }));
   const value = withLongWebhook(source.value ?? {});
   const parsed = source.broken ? undefined : fileSchema.safeParse(value, { jitless: true });
-  const problems = problemsIn(source, parsed?.error === undefined ? [] : findingsOf(parsed.error.issues, fileSchema, value));
+  const problems = problemsIn(source, parsed?.error === undefined ? [] : toValidationErrors(parsed.error.issues, fileSchema, value));
   if (parsed?.success && problems.length === 0) return parsed.data;
   throw new ClusterFileError(path, problems, { summary: describeProblems({ file: path, name, page }, problems) });
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
-import type { Finding } from './zod-problems.js';
+import type { ValidationError } from './zod-problems.js';
 
 const text = z.string().catch('');
 const anything = z.unknown().optional();
@@ -37,7 +37,7 @@ const outline = z.looseObject({
 type Outline = z.infer<typeof outline>;
 
 /** Validates the rules of a cluster file that span several keys: duplicate ids, references to unknown ids, and keys that depend on each other. */
-export function crossCheck(value: unknown): readonly Finding[] {
+export function crossCheck(value: unknown): readonly ValidationError[] {
   const parsed = outline.safeParse(value, { jitless: true });
   if (!parsed.success) return [];
   const file = parsed.data;
@@ -87,16 +87,18 @@ export function crossCheck(value: unknown): readonly Finding[] {
 const firstIndexes = (ids: readonly string[]): ReadonlyMap<string, number> =>
   new Map(ids.map((id, index) => [id, index] as const).reverse());
 
-function findDuplicates(list: string, key: string, ids: readonly string[]): readonly Finding[] {
+function findDuplicates(list: string, key: string, ids: readonly string[]): readonly ValidationError[] {
   const firstIndexById = firstIndexes(ids);
   return ids.flatMap((id, index) => {
     const first = firstIndexById.get(id);
     if (id === '' || first === index) return [];
-    return [{ path: [list, index, key], at: 'value', message: `${id} is already the ${key} of ${list}[${first}]` } satisfies Finding];
+    return [
+      { path: [list, index, key], at: 'value', message: `${id} is already the ${key} of ${list}[${first}]` } satisfies ValidationError,
+    ];
   });
 }
 
-function checkUsername(entry: Outline['identities'][number], path: readonly (string | number)[]): readonly Finding[] {
+function checkUsername(entry: Outline['identities'][number], path: readonly (string | number)[]): readonly ValidationError[] {
   if (entry.kind !== 'user' || entry.username !== undefined) return [];
   return [{ path: [...path, 'username'], at: 'value', message: 'is missing: which user owns this token?' }];
 }
@@ -105,10 +107,10 @@ function checkCredentials(
   entry: Outline['identities'][number],
   path: readonly (string | number)[],
   needsToken: boolean,
-): readonly Finding[] {
+): readonly ValidationError[] {
   if (!['global', 'user', 'dashboard'].includes(entry.kind)) return [];
   const [needed, forbidden] = entry.kind === 'dashboard' ? (['password', 'token'] as const) : (['token', 'password'] as const);
-  const missing = (key: string, why: string): Finding => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
+  const missing = (key: string, why: string): ValidationError => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
   return [
     ...(entry[needed] === undefined && (needsToken || needed === 'password')
       ? [missing(needed, `a ${entry.kind} identity needs one`)]
@@ -123,18 +125,18 @@ function checkCredentials(
   ];
 }
 
-function checkUsersNeedAuthentication({ authentication, identities }: Outline): readonly Finding[] {
+function checkUsersNeedAuthentication({ authentication, identities }: Outline): readonly ValidationError[] {
   if (authentication !== false) return [];
   const message = 'a node without authentication knows no user: remove this identity, or authentication: false';
   return identities.flatMap(({ kind }, index) => (kind === 'user' ? [{ path: ['identities', index], at: 'value', message }] : []));
 }
 
-function checkSingleResponseCache({ mysql, redis }: Outline): readonly Finding[] {
+function checkSingleResponseCache({ mysql, redis }: Outline): readonly ValidationError[] {
   if (mysql?.responseCache !== true || redis?.responseCache !== true) return [];
   return [{ path: ['mysql', 'responseCache'], at: 'value', message: 'redis.responseCache is true as well: nodes have one response cache' }];
 }
 
-function checkSingleTestUser({ identities }: Outline): readonly Finding[] {
+function checkSingleTestUser({ identities }: Outline): readonly ValidationError[] {
   // A global identity that is marked as the test user is accepted here. The checks detect that mistake on the nodes.
   const [first, ...others] = identities.flatMap((entry, index) => (entry.harness === true ? [index] : []));
   return others.map((index) => ({
@@ -144,15 +146,15 @@ function checkSingleTestUser({ identities }: Outline): readonly Finding[] {
   }));
 }
 
-function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly Finding[] {
+function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly ValidationError[] {
   const known = identities.flatMap((entry) => (entry.id === '' || entry.kind === 'dashboard' ? [] : [entry.id]));
-  const checkKnown = (id: string, path: readonly (string | number)[]): readonly Finding[] =>
+  const checkKnown = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
     id === '' || known.includes(id) ? [] : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, known)}` }];
   return [
     ...routes.flatMap((route, r) => route.identities.flatMap((id, i) => checkKnown(id, ['routes', r, 'identities', i]))),
     ...routes.flatMap((route, r) => {
       const firstIndexById = firstIndexes(route.identities);
-      return route.identities.flatMap((id, i): readonly Finding[] =>
+      return route.identities.flatMap((id, i): readonly ValidationError[] =>
         id === '' || firstIndexById.get(id) === i
           ? []
           : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
@@ -162,9 +164,11 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
   ];
 }
 
-function checkConsistencyItems({ consistency: items, identities }: Outline): readonly Finding[] {
-  return items.flatMap((item, index): readonly Finding[] => {
-    const problemAt = (key: string, message: string): readonly Finding[] => [{ path: ['consistency', index, key], at: 'value', message }];
+function checkConsistencyItems({ consistency: items, identities }: Outline): readonly ValidationError[] {
+  return items.flatMap((item, index): readonly ValidationError[] => {
+    const problemAt = (key: string, message: string): readonly ValidationError[] => [
+      { path: ['consistency', index, key], at: 'value', message },
+    ];
     const caller = identities.find((one) => one.id === item.as);
     return [
       ...(item.expect === 'equal' && item.value === undefined

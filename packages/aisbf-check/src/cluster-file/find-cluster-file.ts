@@ -7,7 +7,7 @@ export const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
 /** The environment variable that names the cluster file if `--cluster` is not given. */
 export const CLUSTER_VARIABLE = 'AISBF_CHECK_CLUSTER';
 
-export interface WhereToLook {
+export interface ClusterFileLookup {
   /** Value of `--cluster`. */
   readonly option?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -19,7 +19,7 @@ export interface WhereToLook {
  * There is no fallback if the named file is missing, because a typo must not select another cluster.
  * @throws {ClusterFileError} if the file does not exist
  */
-export async function findClusterFile({ option, env, cwd }: WhereToLook): Promise<string> {
+export async function findClusterFile({ option, env, cwd }: ClusterFileLookup): Promise<string> {
   const fromVariable = env[CLUSTER_VARIABLE] || undefined;
   const written = option ?? fromVariable ?? DEFAULT_CLUSTER_FILE;
   const path = resolve(cwd, written);

@@ -6,11 +6,11 @@ import type { ProxySetting } from './cluster.js';
 import { resolveProxy } from './proxy-setting.js';
 import {
   absolute,
+  emptySecretIfUnset,
   type Resolved,
   resolveHttpUrl,
   resolveStoreUrl,
   resolveToken,
-  unsetIn,
   unsetReferences,
   type ValueSources,
 } from './value-sources.js';
@@ -63,7 +63,7 @@ function canCompile(build: (value: string) => unknown): (value: string) => boole
 }
 
 /** Returns the schemas of values that refer to something outside the file: environment variables, token files and relative paths. */
-export function outsideLeaves(sources: ValueSources) {
+export function externalValueSchemas(sources: ValueSources) {
   const valueOrIssues = <T>(resolved: Resolved<T>, context: z.RefinementCtx): T => {
     if (resolved.ok) return resolved.value;
     for (const message of resolved.problems) context.addIssue({ code: 'custom', message });
@@ -81,7 +81,7 @@ export function outsideLeaves(sources: ValueSources) {
     tokenIfSet: z
       .union([z.string(), fromFile])
       .describe(`\${NAME}, an environment variable as the whole value, or { file: PATH }, whose first line is the token.`)
-      .transform((value, context): Secret => unsetIn(value, sources) ?? valueOrIssues(resolveToken(value, sources), context)),
+      .transform((value, context): Secret => emptySecretIfUnset(value, sources) ?? valueOrIssues(resolveToken(value, sources), context)),
     password: secret('password'),
     httpUrl: z.string().transform((value, context) => valueOrIssues(resolveHttpUrl(value, sources), context)),
     /** Like `tokenIfSet`, for a URL. If variables are not set, the result is their `${NAME}` references. */
@@ -109,4 +109,4 @@ export function outsideLeaves(sources: ValueSources) {
   };
 }
 
-export type OutsideLeaves = ReturnType<typeof outsideLeaves>;
+export type ExternalValueSchemas = ReturnType<typeof externalValueSchemas>;

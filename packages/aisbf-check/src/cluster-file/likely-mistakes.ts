@@ -3,16 +3,16 @@ import type { z } from 'zod';
 import type { ClusterSchema } from './cluster-schema.js';
 import { unquoted } from './typed-signs.js';
 import type { Path } from './yaml-source.js';
-import type { Finding } from './zod-problems.js';
+import type { ValidationError } from './zod-problems.js';
 
 type File = z.output<ClusterSchema>;
 
-const problemAt = (path: Path, message: string): Finding => ({ path, at: 'value', message });
+const problemAt = (path: Path, message: string): ValidationError => ({ path, at: 'value', message });
 
 /** Endpoint paths that users copy from a client's settings or a browser. Any other path may be a real prefix of the balancer. */
 const ENDPOINT = /\/((api\/)?v1(\/(models|chat\/completions))?|api\/u\/.+|dashboard(\/login)?|health)$/;
 
-function endpointPaths({ entry, nodes }: File): readonly Finding[] {
+function endpointPaths({ entry, nodes }: File): readonly ValidationError[] {
   const targets = [
     ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry'] }]),
     ...nodes.map(({ url }, index) => ({ url, path: ['nodes', index] })),
@@ -27,7 +27,7 @@ const DEFAULT_PORT = '17765';
 /** The default port with two digits swapped or one missing. A changed digit is no typo, because nodes on one machine differ that way. */
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
-function mistypedPorts({ nodes }: File): readonly Finding[] {
+function mistypedPorts({ nodes }: File): readonly ValidationError[] {
   const ports = nodes.map(({ url }) => new URL(url).port);
   const [deviatingPort, ...others] = ports.filter((port) => port !== DEFAULT_PORT);
   if (deviatingPort === undefined || others.length > 0 || ports.length < 2 || !MISTYPED_PORTS.includes(deviatingPort)) return [];
@@ -45,7 +45,7 @@ function storeUrls({ mysql, redis }: File) {
 }
 
 /** Finds URL parameters with which other clients enable TLS, and which have no such effect here. */
-function tlsParameters(file: File, pattern: RegExp): readonly Finding[] {
+function tlsParameters(file: File, pattern: RegExp): readonly ValidationError[] {
   return storeUrls(file).flatMap(({ store, key, url, tls }) => {
     const found = tls === undefined && url.protocol !== 'rediss:' ? pattern.exec(url.search)?.[1] : undefined;
     return found === undefined
@@ -55,10 +55,10 @@ function tlsParameters(file: File, pattern: RegExp): readonly Finding[] {
 }
 
 /** Finds URL parameters with which the MySQL driver cannot connect at all. */
-export const unusableParameters = (file: File): readonly Finding[] =>
+export const unusableParameters = (file: File): readonly ValidationError[] =>
   tlsParameters(file, /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/).filter(({ path }) => path[0] === 'mysql');
 
-function quotedPasswords(file: File): readonly Finding[] {
+function quotedPasswords(file: File): readonly ValidationError[] {
   const passwords = [
     ...storeUrls(file).map(({ store, key, url }) => ({ path: [store, key], value: decoded(url.password) })),
     ...file.identities.map(({ password }, index) => ({ path: ['identities', index, 'password'], value: password?.reveal() ?? '' })),
@@ -69,7 +69,7 @@ function quotedPasswords(file: File): readonly Finding[] {
 }
 
 /** Finds valid values in a cluster file that are probably mistakes. They are only warnings, because they may be intended. */
-export const likelyMistakes = (file: File): readonly Finding[] => [
+export const likelyMistakes = (file: File): readonly ValidationError[] => [
   ...endpointPaths(file),
   ...mistypedPorts(file),
   ...tlsParameters(file, /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|required?|verify[-_](ca|full|identity)))(&|$)/i),

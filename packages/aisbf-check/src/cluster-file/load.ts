@@ -15,15 +15,15 @@ import { isComposed, type ValueSources } from './value-sources.js';
 import { withWrittenKeys } from './written-keys.js';
 import { valueLimitProblem } from './yaml-limits.js';
 import { readYaml, type YamlSource } from './yaml-source.js';
-import { type Finding, findingsOf } from './zod-problems.js';
+import { toValidationErrors, type ValidationError } from './zod-problems.js';
 
 const outline = z.looseObject({ require: z.array(z.unknown()).catch([]) });
 
 /** Finds the ids under `require` that no check has. It finds none if `checks` is not given. */
-function unknownRequired(value: unknown, checks: readonly string[] | undefined): readonly Finding[] {
+function unknownRequired(value: unknown, checks: readonly string[] | undefined): readonly ValidationError[] {
   const parsed = outline.safeParse(value);
   if (checks === undefined || !parsed.success) return [];
-  return parsed.data.require.flatMap((id, index): readonly Finding[] =>
+  return parsed.data.require.flatMap((id, index): readonly ValidationError[] =>
     typeof id !== 'string' || id === '' || checks.includes(id)
       ? []
       : [{ path: ['require', index], at: 'value', message: `no check has the id ${id}${didYouMean(id, checks)}` }],
@@ -31,9 +31,11 @@ function unknownRequired(value: unknown, checks: readonly string[] | undefined):
 }
 
 /** Finds nodes with the same address. Comparing such a node with itself would look like an agreement of two nodes. */
-function sameAddresses(nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[]): readonly Finding[] {
+function sameAddresses(
+  nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[],
+): readonly ValidationError[] {
   const seen = new Map<string, string>();
-  return nodes.flatMap(({ id, url, host }, index): readonly Finding[] => {
+  return nodes.flatMap(({ id, url, host }, index): readonly ValidationError[] => {
     // Nodes may share one address and differ only in the Host header.
     const address = `${addressOf(url)} ${host ?? ''}`;
     const first = seen.get(address);
@@ -107,7 +109,7 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   const parsed = schema.safeParse(value, { jitless: true });
   const unknownChecks = unknownRequired(value, options.checks);
   const findings = [
-    ...findingsOf(parsed.success ? [] : parsed.error.issues, schema, value),
+    ...toValidationErrors(parsed.success ? [] : parsed.error.issues, schema, value),
     ...crossCheck(value),
     ...(parsed.success ? unusableParameters(parsed.data) : []),
     ...(options.warn === undefined ? unknownChecks : []),

@@ -47,4 +47,4 @@ function matches({ hostname, port, protocol }: URL, text: string): boolean {
  * Whether a URL matches a NO_PROXY list. An entry is a domain with its subdomains (`example.com`, `.example.com`, `*.example.com`), an IP
  * address, a range (`10.0.0.0/8`), or `*` for everything. Domains and addresses may have a port. It does no DNS lookup.
  */
-export const isException = (url: URL, noProxy: readonly string[]): boolean => noProxy.some((entry) => matches(url, entry));
+export const matchesNoProxy = (url: URL, noProxy: readonly string[]): boolean => noProxy.some((entry) => matches(url, entry));

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { type OutsideLeaves, positive, text } from './leaves.js';
+import { type ExternalValueSchemas, positive, text } from './leaves.js';
 
 const optional = z.exactOptional;
 
 /** Returns the schema of the `notify` key, which says where notifications go. */
-export const notifySchema = ({ token, httpUrl }: Pick<OutsideLeaves, 'token' | 'httpUrl'>) =>
+export const notifySchema = ({ token, httpUrl }: Pick<ExternalValueSchemas, 'token' | 'httpUrl'>) =>
   z
     .strictObject({
       remindAfterHours: positive.default(72).describe('An ongoing finding is reported again after this many hours.'),

@@ -2,14 +2,14 @@ import type { Destination } from '../model/probe-request.js';
 import type { Cluster, Tls } from './cluster.js';
 
 /** The connection settings of a node, of the balancer or of a neighbouring environment. */
-export interface Place {
+export interface TargetAddress {
   readonly url: string;
   readonly host?: string | undefined;
   readonly tls?: Tls | undefined;
 }
 
 /** Looks up the connection settings of a request's destination. Returns undefined if the cluster does not have that destination. */
-export function placeOf(to: Destination, cluster: Cluster): Place | undefined {
+export function targetAddressOf(to: Destination, cluster: Cluster): TargetAddress | undefined {
   if (to.kind === 'node') return cluster.nodes.find(({ id }) => id === to.id);
   if (to.kind === 'balancer') return cluster.entry;
   return cluster.neighbours.find(({ name }) => name === to.name)?.probe;

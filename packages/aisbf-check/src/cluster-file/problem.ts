@@ -29,7 +29,7 @@ export class ClusterFileError extends Error {
 }
 
 /** Formats a problem as one line: `cluster.yaml:2:11 require[0]: no check has the id ...`. */
-export function placed(problem: Problem, clusterFile: string): string {
+export function formatProblem(problem: Problem, clusterFile: string): string {
   const { file = clusterFile, line, column, path, message } = problem;
   return `${file}:${line}:${column}${path === '' ? '' : ` ${path}${message.startsWith('is missing') ? '' : ':'}`} ${message}`;
 }
@@ -44,7 +44,7 @@ export function describeProblems(
 ): string {
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   const pronoun = problems.length === 1 ? 'it' : 'them';
-  const lines = problems.slice(0, MAX_LISTED).map((problem) => `  ${placed(problem, file)}`);
+  const lines = problems.slice(0, MAX_LISTED).map((problem) => `  ${formatProblem(problem, file)}`);
   if (problems.length > MAX_LISTED) lines.push(`  and ${problems.length - MAX_LISTED} more`);
   return [
     `Failed to read the ${name} ${file}: ${count}. Please correct ${pronoun} (aisbf-check explain ${page} describes every key).`,

@@ -1,6 +1,6 @@
 import type { Problem } from './problem.js';
 import type { Path, YamlSource } from './yaml-source.js';
-import type { Finding } from './zod-problems.js';
+import type { ValidationError } from './zod-problems.js';
 
 /** Formats a path as `nodes[1].url`. It drops anything after a colon: if the space there is missing, the key includes the value, which may be a secret. */
 const formatPath = ({ path }: { readonly path: Path }): string =>
@@ -20,7 +20,7 @@ function distinct(problems: readonly Problem[]): Problem[] {
 }
 
 /** Gives each validation error its line and column, and returns them together with the YAML errors, in the order of the file. */
-export function problemsIn(source: YamlSource, findings: readonly Finding[]): readonly Problem[] {
+export function problemsIn(source: YamlSource, findings: readonly ValidationError[]): readonly Problem[] {
   const located = findings.map((finding): Problem => {
     const position = finding.at === 'key' ? source.keyAt(finding.path) : source.valueAt(finding.path);
     return { ...position, path: formatPath(finding), message: finding.message };

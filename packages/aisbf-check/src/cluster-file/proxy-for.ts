@@ -1,11 +1,11 @@
 import type { Cluster, ProxyServer, ProxySetting } from './cluster.js';
-import { isException, isLoopback } from './no-proxy.js';
+import { isLoopback, matchesNoProxy } from './no-proxy.js';
 
 /** Returns the proxy for a request to this address, or undefined if it goes directly. Loopback addresses never use a proxy. */
 export function proxyFor(address: string, setting: ProxySetting | undefined): ProxyServer | undefined {
   if (setting === undefined || !URL.canParse(address)) return undefined;
   const url = new URL(address);
-  if (isLoopback(url.hostname) || isException(url, setting.noProxy)) return undefined;
+  if (isLoopback(url.hostname) || matchesNoProxy(url, setting.noProxy)) return undefined;
   return url.protocol === 'https:' ? setting.https : setting.http;
 }
 

@@ -4,7 +4,7 @@ import { Redactor } from '../record/redact.js';
 import { reviveCluster } from '../record/revive-cluster.js';
 import type { ProxySetting } from './cluster.js';
 import { ClusterFileError, parseCluster } from './load.js';
-import { isException, isLoopback } from './no-proxy.js';
+import { isLoopback, matchesNoProxy } from './no-proxy.js';
 import { isForwarded, proxyFor, proxyUses } from './proxy-for.js';
 import { loginSecrets } from './proxy-login.js';
 import { ProxyOptionError, withProxy } from './with-proxy.js';
@@ -152,7 +152,7 @@ describe('proxyFor', () => {
     ['http://[fd00::7]', 'fd00::7'],
     ['http://whatever', '*'],
   ])('reaches %s directly with NO_PROXY %s', (url, entry) => {
-    expect(isException(new URL(url), ['other', entry])).toBe(true);
+    expect(matchesNoProxy(new URL(url), ['other', entry])).toBe(true);
     expect(proxyFor(url, setting({ noProxy: [entry] }))).toBeUndefined();
   });
 

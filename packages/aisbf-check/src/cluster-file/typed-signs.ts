@@ -61,7 +61,7 @@ const VARIABLE = /\{\{ *\w+ *\}\}/;
 const FENCE = /^\s*```/;
 
 /** Finds a common typing mistake that makes a line invalid YAML. */
-export function slipIn(line: string): TypingMistake | undefined {
+export function findTypingMistake(line: string): TypingMistake | undefined {
   if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
   if (/^ *\t/.test(line)) return { column: 1, message: TAB };
   if (/^\s*[\u2010-\u2015\u2022\u2212]\s/.test(line)) return { column: line.search(/\S/) + 1, message: TYPED_DASH };

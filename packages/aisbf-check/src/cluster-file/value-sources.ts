@@ -77,7 +77,7 @@ export function resolveToken(
 }
 
 /** Returns an empty secret if the variable is not set or the file cannot be read, and otherwise undefined. */
-export function unsetIn(written: string | { readonly file: string }, sources: ValueSources): Secret | undefined {
+export function emptySecretIfUnset(written: string | { readonly file: string }, sources: ValueSources): Secret | undefined {
   if (typeof written === 'string') {
     const name = SINGLE_REFERENCE.exec(written)?.[1];
     return name !== undefined && !sources.env[name] ? new Secret(name, '') : undefined;

@@ -1,7 +1,7 @@
 import { type Document, isMap, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
 import { UNDECODED } from './decode-text.js';
 import type { Problem } from './problem.js';
-import { asPlainYaml, isInTypedQuotes, slipIn, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typed-signs.js';
+import { asPlainYaml, findTypingMistake, isInTypedQuotes, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typed-signs.js';
 import { expandedSizeProblem, yamlLimitProblem } from './yaml-limits.js';
 import { type Path, YamlTree } from './yaml-tree.js';
 
@@ -54,7 +54,7 @@ function specificMessage({ code, message }: YAMLParseError): string | undefined 
 function typingMistakesIn(text: string, errorLines: readonly number[]): readonly Problem[] {
   const lines = text.split('\n');
   return errorLines.flatMap((line) => {
-    const mistake = slipIn(lines[line - 1] ?? '');
+    const mistake = findTypingMistake(lines[line - 1] ?? '');
     return mistake === undefined ? [] : [{ line, path: '', ...mistake }];
   });
 }
@@ -81,7 +81,7 @@ function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (o
       const isReason = isPair(pair) && isScalar(pair.key) && pair.key.value === 'reason';
       if (type !== 'PLAIN' || typeof value !== 'string' || isReason) return;
       if (isInTypedQuotes(value)) report(start, TYPED_QUOTES);
-      else if (slipIn(value)?.message === TYPED_DASH) report(start, TYPED_DASH);
+      else if (findTypingMistake(value)?.message === TYPED_DASH) report(start, TYPED_DASH);
     },
   });
   return problems;

@@ -3,7 +3,7 @@ import { didYouMean } from './did-you-mean.js';
 import type { Path } from './yaml-source.js';
 
 /** A validation error that is located by its path in the file, and has no line and column yet. */
-export interface Finding {
+export interface ValidationError {
   readonly path: Path;
   /** Whether the error points at the key or at its value. */
   readonly at: 'key' | 'value';
@@ -11,11 +11,16 @@ export interface Finding {
 }
 
 /** Translates Zod's issues into messages for the author of the file. They never quote a value, because it may be a secret. */
-export function findingsOf(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, value: unknown, isWholeFile = true): readonly Finding[] {
+export function toValidationErrors(
+  issues: readonly z.core.$ZodIssue[],
+  schema: z.ZodType,
+  value: unknown,
+  isWholeFile = true,
+): readonly ValidationError[] {
   return issues.flatMap((issue) => translateIssue(issue, schema, value, isWholeFile));
 }
 
-function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown, isWholeFile: boolean): readonly Finding[] {
+function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown, isWholeFile: boolean): readonly ValidationError[] {
   const path = issue.path.filter((step) => typeof step !== 'symbol');
   switch (issue.code) {
     case 'unrecognized_keys': {

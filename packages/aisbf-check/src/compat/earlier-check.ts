@@ -28,4 +28,4 @@ export interface EarlierCheck extends Omit<Check, 'judge' | 'kind' | 'isChatOfEa
 const isGenerator = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object GeneratorFunction]';
 
 /** Whether a check has the legacy form. A check whose `judge` is a generator has the current form, even if it also has `asks`. */
-export const isEarlier = (check: Check | EarlierCheck): check is EarlierCheck => 'asks' in check && !isGenerator(check.judge);
+export const isLegacyCheck = (check: Check | EarlierCheck): check is EarlierCheck => 'asks' in check && !isGenerator(check.judge);

@@ -1,5 +1,5 @@
 import type { CheckContext } from '../checks/core/check.js';
-import { attempt, canGoOn, type Judging } from '../checks/core/judging.js';
+import { attempt, canResume, type Judging } from '../checks/core/judging.js';
 import type { Reading } from '../checks/scenarios/endpoint.js';
 import * as today from '../checks/scenarios/endpoint.js';
 import type { EndpointId } from '../contracts/contract.js';
@@ -22,7 +22,7 @@ function stateOf<T>(work: Judging<Reading<T>>, seen: Seen): State<T> {
   for (let step = generator.next(); ; step = generator.next(seen)) {
     if (step.done === true)
       return step.value.kind === 'value' ? { kind: 'known', ...step.value.value } : { kind: 'lost', verdict: step.value.verdict };
-    if (!canGoOn(seen, step.value)) return { kind: 'pending', ask: step.value };
+    if (!canResume(seen, step.value)) return { kind: 'pending', ask: step.value };
   }
 }
 

@@ -5,7 +5,7 @@ import { type Edit, http, instead } from '../../testing/stored/edits.js';
 import { healthy } from '../../testing/stored/records.js';
 import { contextOf, rerun } from '../../testing/stored/rerun.js';
 import type { Check, CheckContext } from '../checks/core/check.js';
-import { Drive } from '../checks/core/drive.js';
+import { CheckDriver } from '../checks/core/drive.js';
 import { judgeCase } from '../checks/core/judge-case.js';
 import { fail, pass, unknown } from '../checks/core/results.js';
 import { asNobody, toNode } from '../checks/probes/http.js';
@@ -77,7 +77,7 @@ describe('a legacy check that lists its probes', () => {
         return counts.at(-1) === 0 ? [chat, ...reads] : reads;
       },
     });
-    const drive = new Drive();
+    const drive = new CheckDriver();
     drive.add(judgeCase(check, testCase, ctx));
     const { seen } = run([defineCheck({ ...base, asks: () => reads })]);
     const only = (key: string): Seen => ({ get: (one) => (one === key ? seen.get(one) : undefined), all: () => [] });
@@ -131,7 +131,7 @@ describe('a legacy check that lists its probes', () => {
       },
     });
     const errors: unknown[] = [];
-    const drive = new Drive();
+    const drive = new CheckDriver();
     drive.add(judgeCase(broken, testCase, ctx));
     drive.advance({ get: () => undefined, all: () => [] }, (_, error) => errors.push(error));
     expect(errors).toEqual([new Error('no list')]);

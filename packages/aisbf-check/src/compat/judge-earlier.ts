@@ -67,7 +67,7 @@ function resultOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, se
  * Runs a legacy check, which lists its probes in `asks`, as a generator check. It sends those probes round by round, until the check requests nothing
  * new and all other test cases have finished sending. Then it calls the check's `judge`.
  */
-export function* judgeEarlier(check: EarlierCheck, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
+export function* judgeLegacyCheck(check: EarlierCheck, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
   let seen = NO_RESPONSES;
   // This is set only right after a round that waited for all other test cases.
   let finalResponses: Responses | undefined;

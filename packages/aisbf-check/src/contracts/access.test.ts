@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jsonView, mutated, recorded, viewOf } from '../../testing/contracts/recordings.js';
-import { type AccessRule, accessRule, type Caller, type EndpointClass, meetsAccess, releasedAccess, showsLetIn } from './access.js';
+import { type AccessRule, accessRule, type Caller, type EndpointClass, meetsAccess, releasedAccess, showsAccessGranted } from './access.js';
 
 type Row = readonly [topic: string, id: string, caller: Caller, endpoint: EndpointClass, scope?: 'api' | 'mcp' | 'both'];
 
@@ -87,7 +87,7 @@ describe('a response that shows that access was granted', () => {
     ['auth', 'user-path-own', 'another'],
     ['chat-validation', 'user-path-no-messages', 'user-chat'],
   ] as const)('%s/%s', (topic, id, endpoint) => {
-    expect(showsLetIn(endpoint, viewOf(recorded(topic, id)))).toBe(true);
+    expect(showsAccessGranted(endpoint, viewOf(recorded(topic, id)))).toBe(true);
   });
 
   it.each([
@@ -95,6 +95,6 @@ describe('a response that shows that access was granted', () => {
     ['auth-off', 'user-word-models', 'another'],
     ['auth', 'user-chat-of-another', 'another-chat'],
   ] as const)('%s/%s does not', (topic, id, endpoint) => {
-    expect(showsLetIn(endpoint, viewOf(recorded(topic, id)))).toBe(false);
+    expect(showsAccessGranted(endpoint, viewOf(recorded(topic, id)))).toBe(false);
   });
 });

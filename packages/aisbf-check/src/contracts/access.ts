@@ -129,5 +129,5 @@ const AUTHORISED_STATUS: Readonly<Record<EndpointClass, number>> = {
 };
 
 /** Whether the response shows that the caller was granted access. */
-export const showsLetIn = (endpoint: EndpointClass, response: ResponseView): boolean =>
+export const showsAccessGranted = (endpoint: EndpointClass, response: ResponseView): boolean =>
   isAuthorisedResponse(response, AUTHORISED_STATUS[endpoint], endpoint);

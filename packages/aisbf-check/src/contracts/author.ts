@@ -4,7 +4,7 @@ import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
 import { meaningOf } from './meaning.js';
 import { isMadeByGateway } from './node-grammar.js';
-import { wordsIn } from './response-words.js';
+import { responseMessageOf } from './response-words.js';
 import { STORE_ERROR } from './store-errors.js';
 
 /** The component that produced a response. The diagnosis uses it to attribute an error to the right component. */
@@ -44,7 +44,7 @@ const UNEXPECTED_SHAPE = 'object has no attribute';
 export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author {
   if (request.kind !== 'http' || !showsAuthor(request)) return 'unknown';
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
-  if (http.status >= 500 && STORE_ERROR.test(wordsIn(http))) return 'store';
+  if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
   const { code, reachedProvider, detail } = meaningOf(responseView(http));
   return reachedProvider && (CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE)) ? 'provider' : 'node';

@@ -8,13 +8,13 @@ import type { CacheKeyParts } from './contract.js';
 export function cacheKey(parts: CacheKeyParts): string {
   const transcript = parts.messages.map(({ role, content }) => `${role}:${content}`).join('\n');
   const digest = createHash('md5').update(transcript, 'utf8').digest('hex').slice(0, 16);
-  const key = [`endpoint:${parts.endpoint}`, `model:${parts.model}`, `msgs:${digest}`, `temp:${quarters(parts.temperature ?? 1)}`];
+  const key = [`endpoint:${parts.endpoint}`, `model:${parts.model}`, `msgs:${digest}`, `temp:${roundToQuarter(parts.temperature ?? 1)}`];
   if (parts.maxTokens !== undefined) key.push(`max_tokens:${parts.maxTokens}`);
   return key.join('|');
 }
 
 /** Python's `round(t * 4) / 4`, printed as a float: halves go to the even neighbour, and whole numbers keep `.0`. */
-export function quarters(temperature: number): string {
+export function roundToQuarter(temperature: number): string {
   const rounded = roundHalfEven(temperature * 4) / 4;
   return Number.isInteger(rounded) ? `${rounded === 0 ? 0 : rounded}.0` : String(rounded);
 }

@@ -38,7 +38,7 @@ function asUserDefined(model: ModelRef): ModelRef | undefined {
  * database knows whether the user is an administrator, and whether the id names one of the user's own routes.
  * @param isBroken whether the release returns 500 for this kind of model; such a target is tried only if the route names it explicitly
  */
-export function chatWays(
+export function candidateChatTargets(
   model: ModelRef,
   identity: Identity,
   separator: '/' | ':',

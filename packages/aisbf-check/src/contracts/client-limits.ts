@@ -27,7 +27,7 @@ function retryAfterMs({ headers }: HttpResponse): number | undefined {
 }
 
 /** Recognises a client rate limit. Returns undefined for every other response, including the 429 of a provider, a rotation or a tier. */
-export function limitIn(http: HttpResponse): LimitResponse | undefined {
+export function clientRateLimitIn(http: HttpResponse): LimitResponse | undefined {
   const { status, headers, body } = http;
   if (status !== 429 && status !== 503) return undefined;
   const view = responseView(http);

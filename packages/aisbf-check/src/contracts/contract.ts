@@ -4,7 +4,7 @@ import type { Refusal } from '../model/refusal.js';
 import type { AccessRule } from './access.js';
 import type { DashboardSurface } from './dashboard.js';
 import type { StreamDefect } from './event-stream.js';
-import type { OwnQuirk, QuirkId } from './quirks.js';
+import type { ClusterQuirk, QuirkId } from './quirks.js';
 import type { ResponseView } from './response-view.js';
 
 /** A parsed model name of a cluster file, such as `rotation/quick` or `PROVIDER/MODEL`. */
@@ -114,7 +114,7 @@ export interface Contract {
   readonly id: 'aisbf-0.99' | 'playbook';
   readonly release: string;
   /** The known deviations of this release from the intended behaviour. */
-  readonly quirks: ReadonlySet<QuirkId | OwnQuirk>;
+  readonly quirks: ReadonlySet<QuirkId | ClusterQuirk>;
   readonly endpoints: Readonly<Record<EndpointId, Endpoint>>;
   /** The endpoint that tests whether a node knows a token: `/health`, or `/version` if `/health` needs no token. */
   readonly tokenProbe: EndpointId;

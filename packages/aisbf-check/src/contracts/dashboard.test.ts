@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jsonView } from '../../testing/contracts/recordings.js';
-import { hasForgotten, loginMeaning, saveMeaning, sessionMeaning } from './dashboard.js';
+import { hasReloadedConfig, loginMeaning, saveMeaning, sessionMeaning } from './dashboard.js';
 
 /* These responses come from release 0.99.87, which builds its redirects from its own socket address. */
 const NODE = 'http://127.0.0.1:43403';
@@ -63,6 +63,6 @@ describe('the responses to a save and to a reload', () => {
     [json(401, { error: 'Not authenticated' }), false],
     [{ status: 500, contentType: 'text/plain', body: 'Internal Server Error' }, false],
   ])('%j shows a reload: %s', (response, forgot) => {
-    expect(hasForgotten(response)).toBe(forgot);
+    expect(hasReloadedConfig(response)).toBe(forgot);
   });
 });

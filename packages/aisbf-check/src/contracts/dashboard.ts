@@ -64,7 +64,7 @@ export function methodOrder({ status }: Pick<ResponseView, 'status'>, allow: str
 }
 
 /** Returns the absolute URL in a node's redirect to the login page. Behind a proxy that identifies itself, the redirect has none. */
-export function ownAddress({ status }: Pick<ResponseView, 'status'>, location: string | undefined): URL | undefined {
+export function loginRedirectUrl({ status }: Pick<ResponseView, 'status'>, location: string | undefined): URL | undefined {
   if (status !== 303 || location === undefined || !URL.canParse(location)) return undefined;
   const page = new URL(location);
   return page.pathname === releasedDashboard.login.path ? page : undefined;
@@ -93,5 +93,5 @@ const reloadResultSchema = z.union([
 ]);
 
 /** Whether the node dropped its cached configuration. Released nodes do so, and then return 500 (docs/internals/aisbf 1.9). */
-export const hasForgotten = (response: ResponseView): boolean =>
+export const hasReloadedConfig = (response: ResponseView): boolean =>
   (response.status === 200 || response.status === 500) && reloadResultSchema.safeParse(response.json).success;

@@ -5,7 +5,7 @@ import { rootSchema } from './schemas.js';
 import { isBefore, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
 /** What one node revealed about its version and its authentication. Fields that could not be determined are absent. */
-export interface Sighting {
+export interface NodeTraits {
   readonly node?: string;
   /** The body of `GET /`, as JSON. */
   readonly root?: unknown;
@@ -29,13 +29,13 @@ export interface Decision {
 }
 
 /** Counts the nodes on which `/version` needs a token and `/health` does not. Either a gateway exempts `/health`, or they follow the playbook. */
-const countOpenHealth = (observed: readonly Sighting[]): number =>
+const countOpenHealth = (observed: readonly NodeTraits[]): number =>
   observed.filter(({ healthOpen, versionOpen }) => healthOpen === true && versionOpen === false).length;
 
-const countBlockedHealth = (observed: readonly Sighting[]): number => observed.filter(({ healthClosed }) => healthClosed === true).length;
+const countBlockedHealth = (observed: readonly NodeTraits[]): number => observed.filter(({ healthClosed }) => healthClosed === true).length;
 
 /** Whether `/health` cannot test a token on most nodes although authentication is enabled, because a gateway serves or blocks it. */
-export const hasOthersHealth = (observed: readonly Sighting[]): boolean =>
+export const isHealthIntercepted = (observed: readonly NodeTraits[]): boolean =>
   (countOpenHealth(observed) + countBlockedHealth(observed)) * 2 > observed.length;
 
 /**
@@ -43,7 +43,7 @@ export const hasOthersHealth = (observed: readonly Sighting[]): boolean =>
  * `playbook`, which is AISBF as its playbook describes it. A reported release decides first. `playbook` needs an open `/health` and a
  * protected `/version`, because released nodes ship with authentication disabled and have an open `/health` too.
  */
-export function decideContract(observed: readonly Sighting[]): Decision {
+export function decideContract(observed: readonly NodeTraits[]): Decision {
   const total = observed.length;
   const versions = tally(observed.flatMap(({ version }) => (version === undefined ? [] : [version])));
   const versionSummary =
@@ -58,7 +58,7 @@ export function decideContract(observed: readonly Sighting[]): Decision {
   const release = releaseOf(releases[0]?.[0] ?? '');
   const releasedCount = sum(releases);
   if (release !== undefined && releasedCount * 2 > sum(versions)) {
-    const openHealth = hasOthersHealth(observed);
+    const openHealth = isHealthIntercepted(observed);
     const newerNote = isBefore(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
     const openHealthNote = openHealthCount * 2 > total ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';
     return {

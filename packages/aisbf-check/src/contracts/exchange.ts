@@ -48,6 +48,6 @@ export const httpExchanges = (observations: Iterable<Observation>): readonly Exc
   );
 
 /** Whether a gateway deliberately intercepts all these requests: it returns the same status to each, and that is neither 5xx nor 429. */
-export const areClosedInFront = (exchanges: readonly Exchange[]): boolean =>
+export const areInterceptedByGateway = (exchanges: readonly Exchange[]): boolean =>
   new Set(exchanges.map(({ reading }) => reading.status)).size === 1 &&
   exchanges.every(({ reading: { isFromGateway, status = 0 } }) => isFromGateway && status < 500 && status !== 429);

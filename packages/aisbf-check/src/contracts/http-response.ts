@@ -27,7 +27,7 @@ export const responseView: (response: HttpResponse) => ResponseView = oncePer(({
 export const bodyBytes = ({ body, whole }: HttpResponse): number => whole?.bytes ?? Buffer.byteLength(body);
 
 /** Describes a body in a few words, such as `text/html, 1200 bytes`. */
-export function responseWords(response: HttpResponse): string {
+export function describeResponseBody(response: HttpResponse): string {
   const { headers, body, incomplete } = response;
   const encoding = headers['content-encoding'];
   const words = [headers['content-type'] ?? 'no content type', ...(encoding === undefined ? [] : [`encoded as ${encoding}`])];

@@ -39,7 +39,7 @@ export type QuirkId = keyof typeof QUIRKS;
 
 /** A quirk of one cluster and not of its release: `/health` needs no token although authentication is enabled. Records list it among the quirks. */
 export const HEALTH_OPEN = 'health-open';
-export type OwnQuirk = typeof HEALTH_OPEN;
+export type ClusterQuirk = typeof HEALTH_OPEN;
 
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 

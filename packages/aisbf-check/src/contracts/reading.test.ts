@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { HttpRequest, ProbeRequest, SqlRequest } from '../model/probe-request.js';
-import { areClosedInFront, exchangeOf, httpExchanges } from './exchange.js';
+import { areInterceptedByGateway, exchangeOf, httpExchanges } from './exchange.js';
 import { readResponse } from './reading.js';
 
 const base = { key: 'key', effect: 'read', factors: {} } as const;
@@ -72,6 +72,6 @@ describe('an exchange', () => {
     [[json(404, { detail: 'Not found' })], false],
     [[], false],
   ])('counts as intercepted only if a gateway always returns the same status (%#)', (outcomes, isClosed) => {
-    expect(areClosedInFront(httpExchanges(outcomes.map((outcome) => observed(balanced(get), outcome))))).toBe(isClosed);
+    expect(areInterceptedByGateway(httpExchanges(outcomes.map((outcome) => observed(balanced(get), outcome))))).toBe(isClosed);
   });
 });

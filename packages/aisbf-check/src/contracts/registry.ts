@@ -1,7 +1,7 @@
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { releasedAccess } from './access.js';
 import { cacheKey } from './cache-key.js';
-import { chatPath, chatTarget, chatWays, mcpPath, userProbe } from './chat-target.js';
+import { candidateChatTargets, chatPath, chatTarget, mcpPath, userProbe } from './chat-target.js';
 import type { Contract, ModelRef } from './contract.js';
 import { releasedDashboard } from './dashboard.js';
 import { playbookEndpoints, releasedEndpoints } from './endpoints.js';
@@ -53,7 +53,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     mcpPath,
     parseModel,
     chatTarget: target,
-    chatWays: (model, identity) => chatWays(model, identity, separator, isBroken),
+    chatWays: (model, identity) => candidateChatTargets(model, identity, separator, isBroken),
     serves: (model, identity) => target(model, identity) !== undefined && !isBroken(model),
     chatSchema,
     schemas: judgedSchemas,

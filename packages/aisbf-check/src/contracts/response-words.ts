@@ -17,7 +17,7 @@ const jsonError = z.union([
 ]);
 
 /** Returns the message of a response on one line: the title of a page, the text of a JSON error, or the body without markup. */
-export function wordsIn(http: HttpResponse): string {
+export function responseMessageOf(http: HttpResponse): string {
   const [, title] = /<title>([^<]+)<\/title>/i.exec(http.body) ?? [];
   const text = title ?? jsonError.safeParse(responseView(http).json).data ?? http.body.slice(0, MAX_READ_LENGTH).replace(/<[^<>]*>/g, ' ');
   const line = text.slice(0, MAX_READ_LENGTH).replace(/\s+/g, ' ').trim();

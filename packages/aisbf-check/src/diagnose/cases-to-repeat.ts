@@ -6,7 +6,7 @@ import type { Allowance } from '../model/effect.js';
 import { claimsByRules } from './diagnose.js';
 import { isProviderCode } from './facts/controls.js';
 import { neededStores } from './facts/needed-stores.js';
-import { comparison } from './locate/cases/attribution.js';
+import { CASE_COMPARISON_OPTIONS } from './locate/cases/attribution.js';
 import { observationsOf } from './locate/cases/observations.js';
 import { attributionsOf, remainderOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
@@ -68,7 +68,7 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most, al
   const informative = informativeRequests(
     probes.map(({ observation }) => observation),
     candidates.map(({ observation }) => observation),
-    comparison,
+    CASE_COMPARISON_OPTIONS,
   );
   const chosen = new Set<CaseId>();
   let remainingRequests = view.cells.length > LARGE_RUN_CASES ? most : Math.min(MAX_BATCH_REQUESTS, most);

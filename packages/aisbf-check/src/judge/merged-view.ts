@@ -3,7 +3,7 @@ import type { Responses } from '../checks/core/judging.js';
 import { caseId } from '../model/case-id.js';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { MergedFrom, RunRecord } from '../record/events.js';
-import { inOrder } from '../record/merged-plan.js';
+import { mergeInPlanOrder } from '../record/merged-plan.js';
 import type { JudgedCase, RunView, VantageView } from './run-view.js';
 
 /** These timing fields differ between runs, so they are ignored when responses are compared. */
@@ -68,7 +68,7 @@ export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonl
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');
   if (by === 'shard') {
     const { parts, seen } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
-    const cases = inOrder(parts, ({ cells }) => cells);
+    const cases = mergeInPlanOrder(parts, ({ cells }) => cells);
     return { record, ctx: first.ctx, cells: withStoredResults(cases, record), seen };
   }
   const vantages = views.map((view) => toVantageView(view.record.started.vantage ?? '', view));

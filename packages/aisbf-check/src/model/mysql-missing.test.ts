@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { saysMissing } from './mysql-missing.js';
+import { isMissingTableOrColumnError } from './mysql-missing.js';
 
 test.each([
   ["Unknown column 'tier_id' in 'SELECT'", true],
@@ -9,5 +9,5 @@ test.each([
   ['Max connect timeout reached while reaching hostgroup 10 after 10000ms', false],
   ["Unknown command 'x'", false],
 ])('%s', (message, missing) => {
-  expect(saysMissing(message)).toBe(missing);
+  expect(isMissingTableOrColumnError(message)).toBe(missing);
 });

@@ -2,4 +2,5 @@
 const MISSING_TABLE_OR_COLUMN = /\bER_(BAD_FIELD_ERROR|UNKNOWN_TABLE|NO_SUCH_TABLE)\b|^Unknown (column|table) |^Table '.*' doesn't exist/;
 
 /** Whether a statement failed because the schema lacks a table or column. */
-export const saysMissing = (message: string | undefined): boolean => message !== undefined && MISSING_TABLE_OR_COLUMN.test(message);
+export const isMissingTableOrColumnError = (message: string | undefined): boolean =>
+  message !== undefined && MISSING_TABLE_OR_COLUMN.test(message);

@@ -190,7 +190,7 @@ export interface BracketRequest extends Base {
 }
 
 /** A condition on a response, expressed as data. The runner evaluates it while polling, and checks evaluate it again on the record. */
-export type Sight =
+export type ResponseCondition =
   /** The node rejects the request for this reason. */
   | { readonly kind: 'refusal'; readonly refusal: Refusal }
   /** The list under `list` in the JSON holds, or lacks, an object with that value under `key`. */
@@ -206,8 +206,8 @@ export interface Watcher {
   readonly first?: readonly HttpRequest[];
   /** The poll. It is repeated while its response meets `meanwhile`, until it meets `until` or times out. Any other response ends the polling. */
   readonly ask: Step;
-  readonly until: Sight;
-  readonly meanwhile: Sight;
+  readonly until: ResponseCondition;
+  readonly meanwhile: ResponseCondition;
 }
 
 export type Step = SqlRequest | HttpRequest;

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { needsNpx, runnableAs, type Start } from './runnable.js';
+import { type Invocation, needsNpx, runnableAs } from './runnable.js';
 
 const project = '/srv/my shop/node_modules';
-const npx: Start = {
+const npx: Invocation = {
   program: `${project}/.bin/aisbf-check`,
   env: { PATH: `${project}/.bin:/usr/bin`, npm_command: 'exec' },
   code: `${project}/aisbf-check/dist`,
 };
 
-test.each<readonly [string, Partial<Start>, boolean]>([
+test.each<readonly [string, Partial<Invocation>, boolean]>([
   ['by npx', {}, true],
   ['by a script of package.json', { env: { PATH: `${project}/.bin:/usr/bin`, npm_lifecycle_event: 'check' } }, true],
   ['by its path in the project', { env: { PATH: '/usr/bin' } }, true],

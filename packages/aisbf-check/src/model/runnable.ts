@@ -1,7 +1,7 @@
 import { basename, delimiter, dirname } from 'node:path';
 
 /** How this process was started. */
-export interface Start {
+export interface Invocation {
   /** Path of the program: `process.argv[1]`. */
   readonly program: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -15,7 +15,7 @@ const isInstalled = (path: string): boolean => /[\\/]node_modules[\\/]/.test(pat
  * Whether the user needs `npx` to run the program, because it is installed in a project and not globally. The PATH of a process that npm
  * started proves nothing: npm adds the project's programs to it, but the user's shell does not.
  */
-export function needsNpx({ program, env, code }: Start): boolean {
+export function needsNpx({ program, env, code }: Invocation): boolean {
   if (!/^aisbf-check(\.js)?$/.test(basename(program))) return isInstalled(code);
   if (!isInstalled(program)) return false;
   const isStartedByNpm = env['npm_command'] !== undefined || env['npm_lifecycle_event'] !== undefined;
@@ -61,7 +61,7 @@ const COMMAND = new RegExp(
 const WITH_NPX = 'npx --no-install aisbf-check';
 
 /** Adds `npx` to every aisbf-check command in a text, if a user who started the program like this needs it. */
-export const runnableAs = (text: string, start: Start): string => (needsNpx(start) ? text.replace(COMMAND, WITH_NPX) : text);
+export const runnableAs = (text: string, start: Invocation): string => (needsNpx(start) ? text.replace(COMMAND, WITH_NPX) : text);
 
 /** Applies {@link runnableAs} for the current process. Every text for users passes through here, and a second pass changes nothing. */
 export const runnable = (text: string): string =>

@@ -1,5 +1,5 @@
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
-import { limitOf } from './split.js';
+import { findFailureThreshold } from './split.js';
 
 /** Fewer failures are not enough to show this pattern. */
 export const MIN_AFTER_IDLING = 3;
@@ -18,7 +18,7 @@ export const afterIdling: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_AFTER_IDLING) return undefined;
   const lags = [1, 2, 3, new Set(samples.map(({ upstream }) => upstream)).size];
   const [best] = lags
-    .flatMap((lag) => limitOf(samples, idleTimes(samples, lag)) ?? [])
+    .flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? [])
     .filter(({ limit, share }) => limit >= MIN_IDLE_MS && share >= 0.5)
     .toSorted((a, b) => a.logChance - b.logChance);
   return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };

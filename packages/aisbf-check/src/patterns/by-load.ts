@@ -1,7 +1,7 @@
 import { minBy } from 'es-toolkit';
 import type { Span } from './moments.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
-import { limitOf } from './split.js';
+import { findFailureThreshold } from './split.js';
 
 /** Counts the leading items of a sorted list that meet a condition, by binary search. */
 function countLeading(sorted: readonly number[], meets: (value: number) => boolean): number {
@@ -44,7 +44,7 @@ const MIN_FAILURES = 3;
 export const byLoad: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
   // Two measures of load are tried. The first is exact if requests arrive in the order in which they were sent.
-  const limits = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => limitOf(samples, loads) ?? []);
+  const limits = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
   const best = minBy(limits, ({ logChance }) => logChance);
   return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -1,7 +1,7 @@
 import { logChoose } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
-import { spellsIn } from './spells.js';
-import { limitOf } from './split.js';
+import { countFailureStreaks } from './spells.js';
+import { findFailureThreshold } from './split.js';
 
 /** The pattern needs at least this many rejected requests, and as many accepted ones. */
 const MIN_OF_EACH_OUTCOME = 4;
@@ -55,7 +55,8 @@ export const byRate: FailurePattern = (samples) => {
   const logEquallyGoodFits = logChoose(samples.length, misses) + Math.log(RATES.length);
   const bucketLogChance = misses > MAX_MISS_SHARE * rarerOutcomeCount ? 0 : logEquallyGoodFits - logChoose(samples.length, failures);
   // Concurrent requests may race for the next token, which defeats the simulation. They still fail only after many recent requests.
-  const windowLogChance = spellsIn(samples) < MIN_OF_EACH_OUTCOME ? 0 : (limitOf(samples, recentRequestCounts(samples))?.logChance ?? 0);
+  const windowLogChance =
+    countFailureStreaks(samples) < MIN_OF_EACH_OUTCOME ? 0 : (findFailureThreshold(samples, recentRequestCounts(samples))?.logChance ?? 0);
   const detail = `consistent with a rate limit that set in after ${firstFailure} requests`;
   return { pattern: 'by-rate', detail, logChance: Math.min(bucketLogChance, windowLogChance) };
 };

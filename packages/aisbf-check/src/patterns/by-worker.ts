@@ -8,7 +8,7 @@ const MIN_OCCURRENCES = 2;
  * Whether deviating and normal responses alternate, as they do when different worker processes serve them. A single switch, such as a revoked
  * token, does not count.
  */
-export function comeInTurns(deviates: readonly boolean[]): boolean {
+export function outcomesAlternate(deviates: readonly boolean[]): boolean {
   const deviating = deviates.filter(Boolean).length;
   const switches = deviates.filter((value, index) => index > 0 && deviates[index - 1] !== value).length;
   return Math.min(deviating, deviates.length - deviating, switches) >= MIN_OCCURRENCES;
@@ -16,7 +16,7 @@ export function comeInTurns(deviates: readonly boolean[]): boolean {
 
 /** Detects a bad worker process behind a shared port: some new connections fail, but a connection that works keeps working. */
 export const byWorker: FailurePattern = (samples) => {
-  if (!comeInTurns(samples.filter((sample) => sample.isNewConnection).map(({ failed }) => failed))) return undefined;
+  if (!outcomesAlternate(samples.filter((sample) => sample.isNewConnection).map(({ failed }) => failed))) return undefined;
   const split = splitBy(samples, (sample) => sample.isNewConnection === true, 1);
   return split && { ...split, pattern: 'by-worker', detail: 'on some new connections, while open ones kept working' };
 };

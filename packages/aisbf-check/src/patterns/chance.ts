@@ -33,4 +33,4 @@ export function logChoose(n: number, k: number): number {
 }
 
 /** A result counts as a pattern if chance alone would produce it with a lower probability than this. */
-export const RARE = 0.01;
+export const SIGNIFICANCE_LEVEL = 0.01;

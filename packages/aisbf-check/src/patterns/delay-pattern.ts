@@ -1,10 +1,10 @@
 import { lengthOf, type Span } from './moments.js';
 import { pausesOf } from './pauses.js';
-import type { Sample, Shown } from './sample.js';
+import type { DetectedPattern, Sample } from './sample.js';
 import { slownessOf } from './slowness.js';
 
 /** A pattern of slow responses. */
-export interface Delay extends Shown {
+export interface Delay extends DetectedPattern {
   readonly late: readonly Sample[];
   /** The latency of the fastest response, or for the pattern `pauses` that of the slowest. */
   readonly ms: number;

@@ -1,4 +1,4 @@
-import { failuresIn, type Shown } from './sample.js';
+import { type DetectedPattern, failuresIn } from './sample.js';
 import type { Series, Site } from './series.js';
 
 /** Completes "requests ..." for a component, or for the link between two. */
@@ -8,5 +8,5 @@ function describeSite([caller, callee]: Site): string {
 }
 
 /** Returns the evidence for a pattern of failures, such as "5 of 61 requests to aisbf-2 failed, all in a row". */
-export const describeFailures = ({ site, samples }: Series, { detail }: Shown): string =>
+export const describeFailures = ({ site, samples }: Series, { detail }: DetectedPattern): string =>
   `${failuresIn(samples).length} of ${samples.length} requests ${describeSite(site)} failed, ${detail}`;

@@ -6,9 +6,9 @@ import { byLoad } from './by-load.js';
 import { byRate } from './by-rate.js';
 import { bySize } from './by-size.js';
 import { byWorker } from './by-worker.js';
-import { RARE } from './chance.js';
+import { SIGNIFICANCE_LEVEL } from './chance.js';
 import { everyNth } from './every-nth.js';
-import { type FailurePattern, failuresIn, type Sample, type Shown } from './sample.js';
+import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { outages, stopped } from './spells.js';
 
 /** These detectors apply to every component and link. The first wins a tie, so those for a continuous outage come first. */
@@ -18,7 +18,7 @@ const PATTERNS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, a
 export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
 
 /** Responses that state the pattern themselves. */
-const STATED_PATTERNS: readonly (readonly [RegExp, Shown])[] = [
+const STATED_PATTERNS: readonly (readonly [RegExp, DetectedPattern])[] = [
   [/^HTTP 429/, { pattern: 'by-rate', detail: 'rejected by a rate limit' }],
   [/^HTTP 413/, { pattern: 'by-size', detail: 'rejected as too large' }],
 ];
@@ -32,7 +32,7 @@ const TIME_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'every-nth'
  * Returns undefined if no request failed.
  * @param samples the requests in the order in which they were sent
  */
-export function failurePatternOf(samples: readonly Sample[]): Shown | undefined {
+export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | undefined {
   const failures = failuresIn(samples);
   if (failures.length === 0) return undefined;
   if (failures.length === samples.length) return { pattern: 'always', detail: 'without exception' };
@@ -42,7 +42,7 @@ export function failurePatternOf(samples: readonly Sample[]): Shown | undefined 
   if (stated !== undefined) return stated[1];
   const isDown = DOWN_ERRORS.some(mostErrorsMatch);
   const fits = PATTERNS.flatMap((detect) => detect(samples) ?? []).filter(
-    ({ pattern, logChance }) => logChance <= Math.log(RARE) && (!isDown || TIME_PATTERNS.includes(pattern)),
+    ({ pattern, logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL) && (!isDown || TIME_PATTERNS.includes(pattern)),
   );
   // `some` means intermittent, which needs a success after a failure. Without one the pattern is `stopped`, however few failures there are.
   return (

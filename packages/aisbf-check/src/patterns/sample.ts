@@ -23,7 +23,7 @@ export interface Sample extends Span {
 }
 
 /** A pattern that was detected in the requests to a component. */
-export interface Shown {
+export interface DetectedPattern {
   readonly pattern: PatternName;
   /** Describes the pattern. For failures, it continues the sentence "9 of 80 requests to aisbf-2 failed, ". */
   readonly detail: string;
@@ -31,7 +31,7 @@ export interface Shown {
   readonly limit?: number;
 }
 
-export interface Fit extends Shown {
+export interface Fit extends DetectedPattern {
   /** The logarithm of the probability that as many random failures would fit the pattern as well. Lower is more convincing. */
   readonly logChance: number;
 }

@@ -21,10 +21,10 @@ const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
 /** Whether an exchange reveals nothing about the cluster: this machine or the proxy failed, or we aborted a response that was too large. */
-export const saysNothing = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
+export const isUninformative = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
 
 /** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
-export function needsLookUp({ bearer }: HttpRequest, { identities }: Cluster): boolean {
+export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluster): boolean {
   if (bearer.kind === 'identity') return identities.some(({ id, kind }) => id === bearer.id && kind === 'user');
   return bearer.kind === 'ephemeral' || bearer.kind === 'wrong';
 }
@@ -45,7 +45,7 @@ function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly (reado
   const hangs = lost === 'headers-timeout';
   const isStalled = lost === 'body-timeout' && request.chat?.stream === true;
   const callsProvider = id !== undefined && (hangs || isStalled || reading.author === 'provider');
-  const queriesMysql = needsLookUp(request, cluster) && (hangs ? request.chat === undefined : !failsBeforeHandling(exchange));
+  const queriesMysql = needsTokenLookup(request, cluster) && (hangs ? request.chat === undefined : !failsBeforeHandling(exchange));
   return [
     ...(queriesMysql ? [[MYSQL, hangs || isInternalError(exchange)] as const] : []),
     ...(callsProvider ? [[{ kind: 'provider', id }, reading.meaning.code !== 'completed'] as const] : []),
@@ -56,7 +56,8 @@ function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly (reado
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   const { request, path, reading } = exchange;
   // The author of an error is unknown for dashboard pages, so it cannot be attributed to a site.
-  if (request.to.kind === 'neighbour' || saysNothing(exchange) || ((reading.status ?? 0) >= 500 && reading.author === 'unknown')) return [];
+  if (request.to.kind === 'neighbour' || isUninformative(exchange) || ((reading.status ?? 0) >= 500 && reading.author === 'unknown'))
+    return [];
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
   if (node === undefined) return [[[BALANCER], clientSample]];
@@ -68,7 +69,7 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
       [[node, component], sample],
     ];
   });
-  const nodeSample = isInternalError(exchange) && !needsLookUp(request, cluster) ? sampleOf(exchange, true) : clientSample;
+  const nodeSample = isInternalError(exchange) && !needsTokenLookup(request, cluster) ? sampleOf(exchange, true) : clientSample;
   const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
   return [...balancerSites.map((site): SiteSample => [site, clientSample]), [[node], nodeSample], ...dependencySamples];
 }

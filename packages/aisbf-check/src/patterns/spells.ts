@@ -2,11 +2,11 @@ import { logChoose } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
 /** Counts the streaks of failures. A streak is a sequence of failed requests without a success between them. */
-export const spellsIn = (samples: readonly Sample[]): number =>
+export const countFailureStreaks = (samples: readonly Sample[]): number =>
   samples.filter(({ failed }, index) => failed && samples[index - 1]?.failed !== true).length;
 
 /** Counts the outages. An outage ends only with a success that started after a failure had ended, because requests in flight at a crash may go either way. */
-export function periodsIn(samples: readonly Sample[]): number {
+export function countOutages(samples: readonly Sample[]): number {
   let [outageCount, downSinceMs] = [0, Number.POSITIVE_INFINITY];
   for (const { failed, fromMs, toMs } of samples) {
     if (failed && downSinceMs === Number.POSITIVE_INFINITY) outageCount += 1;
@@ -18,7 +18,7 @@ export function periodsIn(samples: readonly Sample[]): number {
 
 /** Returns the logarithm of the probability that random failures would form this few streaks or fewer. */
 function logChanceOfStreaks(samples: readonly Sample[]): number {
-  const [failures, streaks] = [failuresIn(samples).length, spellsIn(samples)];
+  const [failures, streaks] = [failuresIn(samples).length, countFailureStreaks(samples)];
   const ways = logChoose(failures - 1, streaks - 1) + logChoose(samples.length - failures + 1, streaks) + Math.log(streaks);
   return ways - logChoose(samples.length, failures);
 }
@@ -28,10 +28,10 @@ const MIN_STREAK_LENGTH = 2;
 
 /** Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead. */
 export const outages: FailurePattern = (samples) => {
-  const [failures, streaks] = [failuresIn(samples).length, spellsIn(samples)];
+  const [failures, streaks] = [failuresIn(samples).length, countFailureStreaks(samples)];
   const expectedStreaks = (failures * (samples.length - failures + 1)) / samples.length;
   if (failures < MIN_STREAK_LENGTH * streaks || 2 * streaks > expectedStreaks) return undefined;
-  const outageCount = periodsIn(samples);
+  const outageCount = countOutages(samples);
   const detail = streaks === 1 ? 'all in a row' : `in ${outageCount === 1 ? 'one outage' : `${outageCount} outages`}`;
   return { pattern: 'outages', detail, logChance: logChanceOfStreaks(samples) };
 };

@@ -40,7 +40,10 @@ const CANDIDATE_THRESHOLDS = 10;
  * Finds the threshold from which requests fail, such as a size or a concurrency.
  * @param values one value for each request
  */
-export function limitOf(samples: readonly Sample[], values: readonly number[]): (Split & { readonly limit: number }) | undefined {
+export function findFailureThreshold(
+  samples: readonly Sample[],
+  values: readonly number[],
+): (Split & { readonly limit: number }) | undefined {
   const failing = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
   const splits = [...new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length))].flatMap((limit) => {
     const split = splitBy(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);

@@ -3,7 +3,7 @@ import type { Responses } from '../checks/core/judging.js';
 import { factorsOf } from '../checks/probes/http.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
-import { type Decision, decideContract, hasOthersHealth, type Sighting } from '../contracts/decide-contract.js';
+import { type Decision, decideContract, isHealthIntercepted, type NodeTraits } from '../contracts/decide-contract.js';
 import { httpResponseOf, responseView } from '../contracts/http-response.js';
 import { readResponse } from '../contracts/reading.js';
 import { contractFor, type Variant } from '../contracts/registry.js';
@@ -13,7 +13,7 @@ import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js
 import type { ContractDecided } from '../record/events.js';
 
 /** A contract describes how a kind and release of AISBF node behaves. This is the one that a run tests against, with the reason. */
-export interface Decided {
+export interface ContractChoice {
   readonly contract: Contract;
   readonly why: string;
 }
@@ -28,7 +28,7 @@ function get(node: string, path: string, bearer: Bearer): HttpRequest {
 }
 
 /** Returns the contract if the cluster file fixes it completely. Only the behaviour of `/health` is then left to detect. */
-export function declaredContract(cluster: Cluster): Decided | undefined {
+export function declaredContract(cluster: Cluster): ContractChoice | undefined {
   const { contract, release } = cluster;
   if (contract === 'auto' || (contract === 'aisbf-0.99' && release === undefined)) return undefined;
   return {
@@ -38,7 +38,7 @@ export function declaredContract(cluster: Cluster): Decided | undefined {
 }
 
 /** Returns true if a check tests which tokens the nodes accept. */
-export const judgesTokens = ({ layer }: Pick<Check, 'layer'>): boolean => layer === 'auth';
+export const testsTokens = ({ layer }: Pick<Check, 'layer'>): boolean => layer === 'auth';
 
 const tokensOf = (cluster: Cluster): readonly Bearer[] =>
   cluster.identities.filter((identity) => identity.kind === 'global').map(({ id }) => ({ kind: 'identity', id }));
@@ -53,7 +53,7 @@ export function contractRequests(cluster: Cluster): readonly HttpRequest[] {
     ]);
 }
 
-function sightingOf(node: string, cluster: Cluster, seen: Responses): Sighting {
+function sightingOf(node: string, cluster: Cluster, seen: Responses): NodeTraits {
   const viewOf = (path: string, bearer: Bearer) => {
     const response = httpResponseOf(seen.get(get(node, path, bearer).key));
     return response && responseView(response);
@@ -86,12 +86,12 @@ const variantOf = ({ openHealth }: Decision): Variant => (openHealth === undefin
  * Detects the contract from the nodes' responses. A declared contract is kept, and only its release is detected. Whatever the file says, a
  * sidecar or an ingress may serve `/health` itself, and then that endpoint shows nothing about a token.
  */
-export function seenContract(cluster: Cluster, seen: Responses): Decided {
+export function detectContract(cluster: Cluster, seen: Responses): ContractChoice {
   const nodes = cluster.nodes.filter((node) => node.drain === undefined);
   const sightings = nodes.map((node) => sightingOf(node.id, cluster, seen));
   const declared = declaredContract(cluster);
   if (declared !== undefined) {
-    if (cluster.contract !== 'aisbf-0.99' || !hasOthersHealth(sightings)) return declared;
+    if (cluster.contract !== 'aisbf-0.99' || !isHealthIntercepted(sightings)) return declared;
     return {
       contract: contractFor('aisbf-0.99', cluster.release, { openHealth: true }),
       why: `${declared.why}; something in front of most nodes responds to /health`,
@@ -109,7 +109,7 @@ export function seenContract(cluster: Cluster, seen: Responses): Decided {
   };
 }
 
-export const decidedEvent = ({ contract, why }: Decided): ContractDecided => ({
+export const decidedEvent = ({ contract, why }: ContractChoice): ContractDecided => ({
   type: 'contract-decided',
   contract: contract.id,
   release: contract.release,

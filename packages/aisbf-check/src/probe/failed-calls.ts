@@ -1,6 +1,6 @@
 import { uniqBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
-import { placesOf } from './scheduler/required-locks.js';
+import { possibleTargetsOf } from './scheduler/required-locks.js';
 import { chatResultOf } from './targets/chat-result.js';
 import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
 
@@ -12,7 +12,7 @@ export function failedCalls({ started, observations }: Pick<RunRecord, 'started'
     if (result === undefined || !countsAgainstProvider(result)) return [];
     const { sentinel, providers = sentinel === undefined ? [] : [sentinel] } = question.chat;
     const servedBy = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
-    const nodes = servedBy === undefined ? placesOf(question, started.cluster) : [servedBy];
+    const nodes = servedBy === undefined ? possibleTargetsOf(question, started.cluster) : [servedBy];
     return nodes.flatMap((node) => providers.map((provider) => ({ node, provider })));
   });
   return uniqBy(calls, ({ node, provider }) => JSON.stringify([node, provider]));

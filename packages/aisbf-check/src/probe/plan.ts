@@ -5,14 +5,14 @@ import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Planned } from '../record/events.js';
 import { specNameOf } from '../specs/short-forms.js';
-import { contractRequests, declaredContract, judgesTokens } from './detect-contract.js';
+import { contractRequests, declaredContract, testsTokens } from './detect-contract.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { spreadIdentities } from './scheduler/spread-identities.js';
-import { placesOf, type ShardOf } from './shard.js';
-import { wordsOf } from './transports/error-codes.js';
+import { caseIndexesOfShard, type ShardOf } from './shard.js';
+import { describeThrown } from './transports/error-codes.js';
 
 /** A run repeats at most this many requests to decide between competing explanations. */
-export const MAX_REPEATED = 48;
+export const MAX_REPEATED_REQUESTS = 48;
 
 /** Maps fields of a test case to the wanted values. A test case that lacks a listed field is not selected. */
 export type Selection = Readonly<Record<string, readonly string[]>>;
@@ -45,7 +45,7 @@ export function selects(selection: Selection | undefined, testCase: TestCase): b
 }
 
 const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
-  declaredContract(cluster) === undefined || checks.some(judgesTokens) ? contractRequests(cluster).length : 0;
+  declaredContract(cluster) === undefined || checks.some(testsTokens) ? contractRequests(cluster).length : 0;
 
 type ReportProblem = (text: string) => void;
 
@@ -54,7 +54,7 @@ function guarded<T>(check: Check, action: string, problem: ReportProblem, work: 
   try {
     return work();
   } catch (error) {
-    problem(`Failed to ${action} ${check.id}: ${wordsOf(error)}. Please report this as a defect of that check.`);
+    problem(`Failed to ${action} ${check.id}: ${describeThrown(error)}. Please report this as a defect of that check.`);
     return fallback;
   }
 }
@@ -68,7 +68,7 @@ const casesOf = (check: Check, ctx: CheckContext, selection: Selection | undefin
   );
 
 /** Returns true if the selection leaves any test case. This is cheaper than a whole plan. */
-export const leavesCases = (checks: readonly Check[], ctx: CheckContext, selection: Selection | undefined): boolean =>
+export const selectsAnyCase = (checks: readonly Check[], ctx: CheckContext, selection: Selection | undefined): boolean =>
   checks.some(
     (check) => whyNotApplicable(check, ctx, () => undefined) === undefined && casesOf(check, ctx, selection, () => undefined).length > 0,
   );
@@ -103,7 +103,7 @@ function shareOf(
   shard: ShardOf,
   problem: ReportProblem,
 ): Pick<Plan, 'cells' | 'costs' | 'share'> {
-  const indexes = placesOf(ctx, whole, shard);
+  const indexes = caseIndexesOfShard(ctx, whole, shard);
   const cells = indexes.flatMap((index) => whole.cells[index] ?? []);
   return { cells, costs: worstCaseCosts(cells, ctx, problem), share: { places: indexes, of: whole.cells.length } };
 }

@@ -15,19 +15,19 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
-import { contractRequests, type Decided, decidedEvent, declaredContract, judgesTokens, seenContract } from './detect-contract.js';
+import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import type { Interim, InterimReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
 import { type Inspector, sendAll } from './scheduler/scheduler.js';
-import { runBatch } from './scheduler/send-batch.js';
+import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
-import { wordsOf } from './transports/error-codes.js';
+import { describeThrown } from './transports/error-codes.js';
 
 export interface RunOptions {
   /** Unique prompts and row names are derived from it. The default is random. */
@@ -110,7 +110,7 @@ async function executeRun(
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
   const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
   session.onTestData = options.onTestData;
-  for (const call of options.failedProviders ?? []) session.harm.failedEarlier(call);
+  for (const call of options.failedProviders ?? []) session.providerGuard.failedEarlier(call);
   emit(runStarted);
   let stopped: string | undefined;
   let observer: ObserverHealth;
@@ -147,7 +147,7 @@ async function executeRun(
     if (stopped === undefined && chooseRepeats !== undefined)
       stopped = await repeatCases(session, cells, ctx, firstEvents, (soFar, maxRequests) => chooseRepeats(soFar, results, maxRequests));
   } finally {
-    observer = session.observer.close();
+    observer = session.loadMonitor.close();
     await session.close();
   }
   emit(endedEvent(session, begin, observer, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopped));
@@ -175,7 +175,7 @@ function inspectorOf(
   verdicts: Interim['verdicts'],
 ): Inspector {
   const read = (isIdle: boolean): string | undefined => {
-    const ended = endedEvent(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
+    const ended = endedEvent(session, new Date(events.started.at), session.loadMonitor.health(), 'it is still under way');
     const record = { ...events, observations: [...session.seen.all()], ended };
     return reader.read({ record, verdicts, isIdle, waiting: session.inFlight.waiting });
   };
@@ -183,24 +183,24 @@ function inspectorOf(
     isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, session.inFlight.waiting),
     inspect(isIdle) {
       try {
-        const reason = session.observer.aside(() => read(isIdle));
+        const reason = session.loadMonitor.runUnmeasured(() => read(isIdle));
         if (reason !== undefined) session.endEarly(reason);
         return reason;
       } catch (error) {
-        session.problem(`Failed to report findings early: ${wordsOf(error)}. Please report this with the run record.`);
+        session.problem(`Failed to report findings early: ${describeThrown(error)}. Please report this with the run record.`);
         return undefined;
       }
     },
   };
 }
 
-async function chooseContract(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<Decided> {
+async function chooseContract(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<ContractChoice> {
   if (given) return { contract: given, why: 'it was given by the caller' };
   // A declared contract leaves open only whether `/health` checks tokens, which matters only to checks of authentication.
   const declared = declaredContract(session.cluster);
-  if (declared !== undefined && !checks.some(judgesTokens)) return declared;
-  await runBatch(session, contractRequests(session.cluster));
-  return seenContract(session.cluster, session.seen);
+  if (declared !== undefined && !checks.some(testsTokens)) return declared;
+  await sendBatch(session, contractRequests(session.cluster));
+  return detectContract(session.cluster, session.seen);
 }
 
 function reasonOf({ reason }: AbortSignal): string {

@@ -17,14 +17,14 @@ import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
 import { withheld } from './scheduler/permissions.js';
-import { Backlog } from './scheduler/recording/deferred-work.js';
+import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
-import { Waits } from './scheduler/recording/queue-times.js';
+import { QueueTimes } from './scheduler/recording/queue-times.js';
 import { WaitBudget } from './scheduler/wait-budget.js';
 import { InFlight } from './targets/in-flight.js';
-import { ObserverWatch } from './targets/local-machine/load-monitor.js';
-import { HarmLedger } from './targets/provider-guard.js';
+import { LoadMonitor } from './targets/local-machine/load-monitor.js';
+import { ProviderGuard } from './targets/provider-guard.js';
 import { RateLimits } from './targets/rate-limits.js';
 import { SlowChats } from './targets/slow-chats.js';
 import { TargetHealth } from './targets/target-health.js';
@@ -70,7 +70,7 @@ export interface SentProbe {
 export class Session {
   readonly seen = new LiveResponses();
   readonly locks = new Locks();
-  readonly harm: HarmLedger;
+  readonly providerGuard: ProviderGuard;
   readonly budget: BudgetLedger;
   readonly health: TargetHealth;
   readonly waitBudget: WaitBudget;
@@ -80,7 +80,7 @@ export class Session {
   );
   readonly inFlight: InFlight;
   readonly concurrency: ConcurrencyLimit;
-  readonly backlog: Backlog;
+  readonly deferredWork: DeferredWork;
   readonly redactor: Redactor;
   readonly listings: ListingReducer;
   readonly trace = new Trace();
@@ -105,8 +105,8 @@ export class Session {
   readonly #earlyEnd = new AbortController();
   readonly #problems = new Set<string>();
   readonly #started = performance.now();
-  readonly observer = new ObserverWatch(() => this.now());
-  readonly waits = new Waits(() => this.now());
+  readonly loadMonitor = new LoadMonitor(() => this.now());
+  readonly queueTimes = new QueueTimes(() => this.now());
 
   constructor(
     readonly cluster: Cluster,
@@ -122,18 +122,18 @@ export class Session {
     setMaxListeners(0, signal);
     this.signal = signal;
     const { limits } = cluster;
-    this.harm = new HarmLedger(cluster.allow.includes('harm'));
+    this.providerGuard = new ProviderGuard(cluster.allow.includes('harm'));
     this.budget = new BudgetLedger(cluster.budget);
     this.health = new TargetHealth(cluster);
-    this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.observer);
+    this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.loadMonitor);
     this.inFlight = new InFlight(this.health, () => this.now());
     this.concurrency = new ConcurrencyLimit(limits.perNode, limits.inAll);
-    this.backlog = new Backlog(limits.inAll);
+    this.deferredWork = new DeferredWork(limits.inAll);
     this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
     const isDeclared = declaredPathsIn(cluster);
     this.listings = new ListingReducer(isDeclared, hasOwnChecks);
     const tokens = new Tokens(cluster, this.redactor);
-    const wasStarvedFor = (lastMs: number): boolean => this.observer.wasStarvedFor(lastMs);
+    const wasStarvedFor = (lastMs: number): boolean => this.loadMonitor.wasStarvedFor(lastMs);
     this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, (path) => hasOwnChecks || isDeclared(path));
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
@@ -142,7 +142,7 @@ export class Session {
   }
 
   async #sendControl(control: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
-    const shortfall = this.budget.take(control);
+    const shortfall = this.budget.charge(control);
     return shortfall === undefined
       ? (await this.http.send(control, this.trace.next(), { userAgent })).outcome
       : withheld('budget', shortfall);
@@ -154,7 +154,7 @@ export class Session {
     const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
-      return begin() && (await this.#sendControl(request, this.userAgents.of(request))).kind === 'answered';
+      return begin() && (await this.#sendControl(request, this.userAgents.userAgentFor(request))).kind === 'answered';
     } finally {
       releaseSlot();
     }
@@ -171,7 +171,7 @@ export class Session {
     const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
     const at = new Date(Date.now() - (this.now() - fromMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
-    const waited = this.waits.take(request, fromMs);
+    const waited = this.queueTimes.take(request, fromMs);
     const observation = {
       question: request,
       outcome,
@@ -187,7 +187,7 @@ export class Session {
     const before = this.seen.get(request.key)?.outcome.kind;
     if (outcome.kind === 'withheld' && before !== undefined && before !== 'withheld') return observation;
     if (this.#earlyEnd.signal.aborted && isCutOff(outcome)) return observation;
-    this.observer.record(outcome, attempt);
+    this.loadMonitor.record(outcome, attempt);
     const recorded = this.listings.forRecord(observation);
     this.seen.add(recorded ?? observation);
     if (recorded !== undefined) this.emit({ type: 'observed', observation: recorded });

@@ -4,7 +4,7 @@ import { allChecks } from '../checks/registry.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import { planRun } from './plan.js';
-import { mostShards, placesOf } from './shard.js';
+import { caseIndexesOfShard, mostShards } from './shard.js';
 
 const PROVIDERS = ['alpha', 'beta', 'gamma', 'delta'];
 const ctx = context({
@@ -20,7 +20,7 @@ const broken = (text: string): never => {
 };
 const plan = planRun(allChecks, ctx, undefined, broken);
 const casesOf = (index: number, of: number): readonly TestCase[] =>
-  placesOf(ctx, plan, { index, of }).flatMap((place) => plan.cells[place]?.cell ?? []);
+  caseIndexesOfShard(ctx, plan, { index, of }).flatMap((place) => plan.cells[place]?.cell ?? []);
 const shardsOf = (of: number) => Array.from({ length: of }, (_, at) => casesOf(at + 1, of));
 const all = plan.cells.map(({ cell }) => caseId(cell)).toSorted();
 

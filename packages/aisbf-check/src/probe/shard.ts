@@ -94,5 +94,5 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
  * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Few shards use any one
  * provider, because a shard cannot see that provider's failures on another.
  */
-export const placesOf = (ctx: CheckContext, plan: Divisible, { index, of }: ShardOf): readonly number[] =>
+export const caseIndexesOfShard = (ctx: CheckContext, plan: Divisible, { index, of }: ShardOf): readonly number[] =>
   (splitEvenly(groupsIn(ctx, plan), of)[index - 1] ?? []).flatMap(({ places }) => places).sort((a, b) => a - b);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { columnsOf } from '../checks/core/as-asked-today.js';
+import { selectedColumnsOf } from '../checks/core/as-asked-today.js';
 import { observe } from '../checks/core/judging.js';
 import { bracketRequest } from '../checks/probes/bracket.js';
 import { sqlRequest } from '../checks/probes/sql.js';
 import type { Observation, Row } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { EarlierProbe } from './earlier-probes.js';
-import { inTodaysWords } from './in-todays-words.js';
+import { migrateObservation } from './in-todays-words.js';
 
 const seen = (question: ProbeRequest, rows: readonly Row[]): Observation => ({
   question,
@@ -50,7 +50,7 @@ test.each([
   ['SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) AS CHAR) AS ms', ['ms']],
   ["SHOW GLOBAL STATUS WHERE variable_name IN ('Threads_connected')", []],
 ])('the columns of %s', (sql, columns) => {
-  expect(columnsOf(sql)).toEqual(columns);
+  expect(selectedColumnsOf(sql)).toEqual(columns);
 });
 
 test('a probe with several steps is found although the title of one step has changed', () => {
@@ -58,5 +58,5 @@ test('a probe with several steps is found although the title of one step has cha
     bracketRequest({ title: 'series', effect: 'read', setup: [sqlRequest({ title, sql: 'SELECT 1' })], stimuli: [] });
   const earlier: EarlierProbe = { keyOf: ({ key }) => (key.startsWith('SQL old ') ? key.replace('old', 'new') : undefined) };
   expect(series('old').key).not.toBe(series('new').key);
-  expect(inTodaysWords(seen(series('old'), []), [earlier]).question).toEqual(series('new'));
+  expect(migrateObservation(seen(series('old'), []), [earlier]).question).toEqual(series('new'));
 });

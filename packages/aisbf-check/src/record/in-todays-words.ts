@@ -58,7 +58,7 @@ function migrateOutcome(recorded: ProbeRequest, outcome: Outcome, migrations: Mi
 }
 
 /** Migrates an observation from the record of an earlier version, so that it has the key under which the current checks look for it. */
-export const inTodaysWords = (recorded: Observation, migrations: Migrations = EARLIER_PROBES): Observation => ({
+export const migrateObservation = (recorded: Observation, migrations: Migrations = EARLIER_PROBES): Observation => ({
   ...recorded,
   question: migrateProbe(recorded.question, migrations),
   outcome: migrateOutcome(recorded.question, recorded.outcome, migrations),

@@ -2,7 +2,7 @@ import type { RunEvent } from './events.js';
 import { RecordError } from './record-error.js';
 import { RecordWriter } from './writer.js';
 
-export interface KeptRecordOptions {
+export interface BestEffortRecordOptions {
   /** The path of the record. Without it, no record is written. */
   readonly record?: string | undefined;
   /** Receives the error if the record cannot be written. Without it, the error is thrown and ends the run. */
@@ -10,13 +10,13 @@ export interface KeptRecordOptions {
 }
 
 /** Writes a run record for as long as that works, because a full disk is no reason to abort a diagnosis. */
-export class KeptRecord implements Disposable {
+export class BestEffortRecord implements Disposable {
   #writer: RecordWriter | undefined;
   #path: string | undefined;
-  readonly #onRecordLost: KeptRecordOptions['onRecordLost'];
+  readonly #onRecordLost: BestEffortRecordOptions['onRecordLost'];
 
   /** @throws {RecordError} if the file cannot be created and there is no `onRecordLost` */
-  constructor({ record, onRecordLost }: KeptRecordOptions) {
+  constructor({ record, onRecordLost }: BestEffortRecordOptions) {
     this.#onRecordLost = onRecordLost;
     if (record === undefined) return;
     this.#tryOrGiveUp(() => {

@@ -1,7 +1,7 @@
 import { groupBy, omit } from 'es-toolkit';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { RunRecord, RunStarted } from './events.js';
-import { demandOneRun, demandSameNodes, demandVantages } from './mergeable.js';
+import { assertSameCluster, assertShardsOfOneRun, assertVantagesNamed } from './mergeable.js';
 import { mergedEnd } from './merged-end.js';
 import { mergedPlan } from './merged-plan.js';
 
@@ -30,7 +30,7 @@ function mergeShards(shards: readonly RunRecord[]): RunRecord {
   const [first] = shards;
   if (first === undefined) throw new Error('Failed to merge: there is no shard. Please report this.');
   if (shards.length === 1 && first.started.shard === undefined) return first;
-  demandOneRun(shards);
+  assertShardsOfOneRun(shards);
   const ordered = shards.toSorted((a, b) => (a.started.shard?.index ?? 0) - (b.started.shard?.index ?? 0));
   const { started } = first;
   return merge('shard', ordered, { ...omit(started, ['shard']), seed: started.shard?.run ?? started.seed });
@@ -46,8 +46,8 @@ export function mergeRecords(records: readonly RunRecord[]): RunRecord {
   const runs = records.flatMap(runsIn);
   const byVantage = Object.values(groupBy(runs, ({ started }) => `from ${started.vantage ?? ''}`));
   if (byVantage.length === 1) return mergeShards(runs);
-  demandVantages(runs);
-  demandSameNodes(runs);
+  assertVantagesNamed(runs);
+  assertSameCluster(runs);
   const parts = byVantage.map(mergeShards);
   const [first] = parts;
   if (first === undefined) throw new Error('Failed to merge: there is no record. Please report this.');

@@ -5,7 +5,7 @@ import { RecordError } from './record-error.js';
 const cannotMerge = (why: string, advice: string): RecordError => new RecordError(`Failed to merge the records: ${why}. Please ${advice}.`);
 
 /** Names a record in messages: by its path, else by its shard and vantage point, else by its start time. */
-export function nameOf({ path, started: { shard, vantage, at } }: RunRecord): string {
+export function describeRecord({ path, started: { shard, vantage, at } }: RunRecord): string {
   const labels = [...(shard === undefined ? [] : [`shard ${shard.index} of ${shard.of}`]), ...(vantage === undefined ? [] : [vantage])];
   return path ?? (labels.length === 0 ? `the run of ${at}` : labels.join(' from '));
 }
@@ -28,52 +28,55 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
 }
 
 /** @throws {RecordError} unless the records are different shards of one run */
-export function demandOneRun(records: readonly RunRecord[]): void {
+export function assertShardsOfOneRun(records: readonly RunRecord[]): void {
   const [first, ...others] = records;
   const seen = new Map<number, RunRecord>();
   for (const record of records) {
     const { shard } = record.started;
     if (shard === undefined)
       throw cannotMerge(
-        `${nameOf(record)} is not a shard`,
+        `${describeRecord(record)} is not a shard`,
         'name the shards of one run (--shard 1/3, 2/3, 3/3), or runs from different locations (--vantage NAME)',
       );
     const duplicate = seen.get(shard.index);
     if (duplicate !== undefined)
-      throw cannotMerge(`${nameOf(duplicate)} and ${nameOf(record)} are both shard ${shard.index} of ${shard.of}`, 'name each shard once');
+      throw cannotMerge(
+        `${describeRecord(duplicate)} and ${describeRecord(record)} are both shard ${shard.index} of ${shard.of}`,
+        'name each shard once',
+      );
     seen.set(shard.index, record);
   }
   for (const other of others) {
     const difference = first === undefined ? undefined : differenceOf(first, other);
     if (first !== undefined && difference !== undefined)
       throw cannotMerge(
-        `${nameOf(first)} and ${nameOf(other)} do not belong together: ${difference}`,
+        `${describeRecord(first)} and ${describeRecord(other)} do not belong together: ${difference}`,
         'run all shards with the same version, cluster file, options and --seed',
       );
   }
 }
 
 /** @throws {RecordError} unless every record names its vantage point, the location that sent its probes */
-export function demandVantages(records: readonly RunRecord[]): void {
+export function assertVantagesNamed(records: readonly RunRecord[]): void {
   const nameless = records.find(({ started }) => started.vantage === undefined);
   if (nameless !== undefined)
-    throw cannotMerge(`${nameOf(nameless)} has no vantage point, unlike the others`, 'run it with --vantage NAME');
+    throw cannotMerge(`${describeRecord(nameless)} has no vantage point, unlike the others`, 'run it with --vantage NAME');
 }
 
 /** @throws {RecordError} unless all records have the same cluster, node ids and tool version. Addresses may differ between locations. */
-export function demandSameNodes(records: readonly RunRecord[]): void {
+export function assertSameCluster(records: readonly RunRecord[]): void {
   const clusterIdentity = ({ started: { cluster } }: RunRecord): string =>
     JSON.stringify([cluster.name, cluster.environment, cluster.nodes.map(({ id }) => id)]);
   const [first, ...others] = records;
   for (const other of others) {
     if (first !== undefined && clusterIdentity(first) !== clusterIdentity(other))
       throw cannotMerge(
-        `${nameOf(first)} and ${nameOf(other)} come from different clusters`,
+        `${describeRecord(first)} and ${describeRecord(other)} come from different clusters`,
         'give cluster, environment and nodes the same names in the cluster files of all vantage points',
       );
     if (first !== undefined && first.started.tool !== other.started.tool)
       throw cannotMerge(
-        `aisbf-check ${first.started.tool} made ${nameOf(first)} and ${other.started.tool} made ${nameOf(other)}`,
+        `aisbf-check ${first.started.tool} made ${describeRecord(first)} and ${other.started.tool} made ${describeRecord(other)}`,
         'use one version at all vantage points',
       );
   }

@@ -1,5 +1,5 @@
 import type { RunEnded, RunRecord, Spent } from './events.js';
-import { nameOf } from './mergeable.js';
+import { describeRecord } from './mergeable.js';
 
 /** If one part started longer than this after another had ended, the cluster may have changed in between. */
 const MAX_GAP_MS = 10 * 60_000;
@@ -8,7 +8,7 @@ type Amount = keyof Spent;
 const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const satisfies readonly Amount[];
 
 /** Adds up what several runs consumed. An optional amount is present if any run has it. */
-export function sumOf(runs: readonly Spent[]): Spent {
+export function sumSpent(runs: readonly Spent[]): Spent {
   const presentAmounts = AMOUNTS.filter((name) => runs.some((spent) => spent[name] !== undefined));
   const sums = presentAmounts.map((name) => [name, runs.reduce((sum, spent) => sum + (spent[name] ?? 0), 0)] as const);
   return { requests: 0, completions: 0, ...Object.fromEntries(sums) };
@@ -22,7 +22,7 @@ function timeProblems(parts: readonly RunRecord[]): readonly string[] {
   return gapMs <= MAX_GAP_MS
     ? []
     : [
-        `${nameOf(latest)} began ${Math.round(gapMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
+        `${describeRecord(latest)} began ${Math.round(gapMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
       ];
 }
 
@@ -41,14 +41,14 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
   if (ends.length < parts.length || ends.length === 0) return undefined;
   const endMs = Math.max(...ends.map((end) => Date.parse(end.at)));
   const interrupted = parts.flatMap((part) =>
-    part.ended?.interrupted === undefined ? [] : [`${nameOf(part)}: ${part.ended.interrupted}`],
+    part.ended?.interrupted === undefined ? [] : [`${describeRecord(part)}: ${part.ended.interrupted}`],
   );
   const problems = [...new Set([...ends.flatMap((end) => end.problems ?? []), ...timeProblems(parts), ...contractProblems(parts)])];
   return {
     type: 'run-ended',
     at: new Date(endMs).toISOString(),
     durationMs: endMs - Math.min(...parts.map(({ started }) => Date.parse(started.at))),
-    spent: sumOf(ends.map(({ spent }) => spent)),
+    spent: sumSpent(ends.map(({ spent }) => spent)),
     ...(interrupted.length === 0 ? {} : { interrupted: interrupted.join('; ') }),
     ...(problems.length === 0 ? {} : { problems }),
   };

@@ -9,7 +9,7 @@ export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
   const sum = (countIn: (planned: Planned) => number): number => plans.reduce((total, planned) => total + countIn(planned), 0);
   return {
     type: 'planned',
-    cells: inOrder(plans, ({ cells }) => cells),
+    cells: mergeInPlanOrder(plans, ({ cells }) => cells),
     notApplicable: first.notApplicable,
     worstCase: { requests: sum(({ worstCase }) => worstCase.requests), completions: sum(({ worstCase }) => worstCase.completions) },
     ...pick(first, ['completionsForAll']),
@@ -20,7 +20,7 @@ export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
  * Merges lists that have one item for each test case of a part. Items of shards are sorted by their index in the plan of the whole run
  * (`share.places`). Items of other parts follow in their given order.
  */
-export function inOrder<P extends { readonly share?: Planned['share'] }, T>(
+export function mergeInPlanOrder<P extends { readonly share?: Planned['share'] }, T>(
   parts: readonly P[],
   itemsOf: (part: P) => readonly T[],
 ): readonly T[] {

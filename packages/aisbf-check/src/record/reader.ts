@@ -12,7 +12,7 @@ import {
   type RunRecord,
   type RunStarted,
 } from './events.js';
-import { inTodaysWords } from './in-todays-words.js';
+import { migrateObservation } from './in-todays-words.js';
 import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
 import { messageOf, RecordError } from './record-error.js';
@@ -120,7 +120,7 @@ function addLaterEvent(run: CollectedRun, json: unknown): void {
   const event = redactStoredEvent(laterEvent.parse(json), redactorOf(run.started));
   switch (event.type) {
     case 'observed':
-      run.observations.push(inTodaysWords(event.observation));
+      run.observations.push(migrateObservation(event.observation));
       break;
     case 'planned':
       run.planned = event;

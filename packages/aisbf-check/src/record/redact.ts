@@ -1,5 +1,5 @@
 import type { Secret } from '../model/secret.js';
-import { formsOf } from './secret-forms.js';
+import { encodedFormsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 
 /** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
@@ -48,7 +48,7 @@ export class Redactor {
   }
 
   #replace(value: string, replacement: string): void {
-    for (const form of formsOf(value)) {
+    for (const form of encodedFormsOf(value)) {
       const names = form.length < MIN_LENGTH_TO_REPLACE_ANYWHERE ? this.#shortNames : this.#names;
       if (!names.has(form)) names.set(form, replacement);
     }

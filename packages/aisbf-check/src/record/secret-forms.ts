@@ -5,7 +5,7 @@ const MIN_PIECE_LENGTH = 11;
  * Returns the forms in which a secret may appear in a response: plain, URL-encoded, escaped for JSON, and in base64, also within a longer
  * base64 text. If the secret is a URL, the forms of its password are included.
  */
-export function formsOf(value: string): readonly string[] {
+export function encodedFormsOf(value: string): readonly string[] {
   if (value === '') return [];
   const plain = [value, ...passwordsOf(value)];
   return [...new Set(plain.flatMap((text) => [text, ...encodingsOf(text)]))].filter((form) => form !== '');

@@ -2,7 +2,7 @@ import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import type { RunRecord, Spent } from './events.js';
-import { sumOf } from './merged-end.js';
+import { sumSpent } from './merged-end.js';
 import { costOf, tokensOf } from './tokens-of.js';
 
 interface CountedProbe {
@@ -51,7 +51,7 @@ export function neededBy(record: RunRecord): Spent {
   const { merged, started } = record;
   const spent = spentBy(record);
   if (merged === undefined) return spent;
-  if (merged.by === 'vantage') return sumOf(merged.parts.map(neededBy));
+  if (merged.by === 'vantage') return sumSpent(merged.parts.map(neededBy));
   const duplicates = duplicateRequests(merged.parts);
   const { requests, completions } = count(duplicates);
   const deduplicated = { requests: spent.requests - requests, completions: spent.completions - completions };

@@ -5,7 +5,7 @@ import type { Outcome } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 
 /** An upper bound for the tokens of a built-in chat, prompt and completion together. */
-export const TOKENS_OF_ONE = 256;
+export const RESERVED_TOKENS_PER_CHAT = 256;
 
 const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
 const responseBodySchema = z.looseObject({ usage: z.looseObject({ total_tokens: z.int().nonnegative() }) });
@@ -16,7 +16,7 @@ const NEVER_SENT: ReadonlySet<string> = new Set(['refused', 'connect-timeout', '
 /** Returns the most tokens that a chat can use: one for each byte of the request, plus its `max_tokens`. */
 export function tokensReserved({ body }: HttpRequest): number {
   const { data } = requestBodySchema.safeParse(body);
-  return Math.max(TOKENS_OF_ONE, Buffer.byteLength(JSON.stringify(body ?? '')) + (data?.max_tokens ?? 0));
+  return Math.max(RESERVED_TOKENS_PER_CHAT, Buffer.byteLength(JSON.stringify(body ?? '')) + (data?.max_tokens ?? 0));
 }
 
 function usageIn(text: string): number | undefined {

@@ -40,7 +40,7 @@ export const declarationIn = (reason: string): DeclarationName | undefined =>
     .find((name) => reason.includes(DECLARATIONS[name].example));
 
 /** Returns the name of a declaration in reports. */
-export const labelOf = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
+export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
 
@@ -78,7 +78,7 @@ function declarationNeeded(check: string, reason: string, view: RunView): readon
   if (isAuthenticationOff(view.ctx.cluster) && DECLARATIONS_THAT_NEED_A_USER.includes(named)) return [];
   const name = named === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : named;
   if (name === undefined || !wouldEnableCheck(name, check, view)) return [];
-  return [{ check, label: labelOf(name), example: DECLARATIONS[name].example }];
+  return [{ check, label: declarationLabel(name), example: DECLARATIONS[name].example }];
 }
 
 function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): readonly Need[] {

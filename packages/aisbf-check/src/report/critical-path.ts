@@ -1,7 +1,7 @@
 import type { Observation } from '../model/observation.js';
 
 /** A probe that the end of the run had to wait for. */
-export interface Step {
+export interface CriticalPathStep {
   readonly observation: Observation;
   /** The time from the end of the previous step to the start of this one. */
   readonly gapMs: number;
@@ -17,9 +17,9 @@ const isSentRequest = ({ question, outcome }: Observation): boolean =>
  * Returns the chain of probes that determines the duration of a run, in time order. It starts from the probe that ended last, and repeatedly steps back
  * to the last probe that ended before the current one was sent. See Kelley and Walker (1959), Critical-Path Planning and Scheduling.
  */
-export function criticalPath(observations: readonly Observation[]): readonly Step[] {
+export function criticalPath(observations: readonly Observation[]): readonly CriticalPathStep[] {
   const byEnd = observations.filter(isSentRequest).toSorted((a, b) => endOf(a) - endOf(b));
-  const path: Step[] = [];
+  const path: CriticalPathStep[] = [];
   let current = byEnd.pop();
   while (current !== undefined) {
     const { atMs } = current;

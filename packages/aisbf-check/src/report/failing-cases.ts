@@ -18,7 +18,7 @@ export interface CaseGroup {
 }
 
 /** Groups the test cases of one check and one target that have the same result code. With `all`, each test case is a group of its own. */
-export function groupsOf(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
+export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
   const groups = groupedBy(cases, ({ id, cell, verdict }) =>
     all ? id : JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]),
   );
@@ -56,7 +56,7 @@ function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCa
 /** Renders every failed or inconclusive test with the command that repeats it. Returns an empty string if there is none. */
 export function renderFailingCases(view: RunView, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
-  const lines = groupsOf(cases, true).flatMap((group) => [
+  const lines = groupSimilarCases(cases, true).flatMap((group) => [
     ...groupLines(group, options),
     ...commandLines(group.first, view, options.style),
   ]);
@@ -67,7 +67,7 @@ export function renderFailingCases(view: RunView, options: CasesOptions): string
 export function renderFailureSummary(view: RunView, examples: number, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
   if (cases.length === 0) return '';
-  const shown = groupsOf(cases, false).slice(0, examples);
+  const shown = groupSimilarCases(cases, false).slice(0, examples);
   const heading = options.style.dim(`  ${counts}; --all shows each with its command`);
   return [heading, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
 }

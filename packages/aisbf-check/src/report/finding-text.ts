@@ -46,7 +46,7 @@ function expiryText({ expires, daysLeft }: Waived): string {
 }
 
 /** Describes why a finding is tolerated: either a waiver covers it, or the baseline run has it too. */
-export const waivedWords = (waived: Waived): string =>
+export const waivedText = (waived: Waived): string =>
   waived.baseline === undefined ? waiverText(waived) : `${waived.reason}: ${waived.baseline} has it too`;
 
 const waiverText = (waived: Waived): string =>
@@ -94,6 +94,6 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   addCommand('explain', `aisbf-check explain ${finding.id}`);
   const reproduce = reproduceCommand(finding, record);
   if (reproduce !== undefined) addCommand('reproduce', reproduce);
-  if (finding.waived !== null) add('waived', waivedWords(finding.waived));
+  if (finding.waived !== null) add('waived', waivedText(finding.waived));
   return lines.join('\n');
 }

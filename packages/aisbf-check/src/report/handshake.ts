@@ -1,12 +1,12 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { placeOf } from '../cluster-file/place.js';
+import { targetAddressOf } from '../cluster-file/place.js';
 import { opensslProxy } from '../cluster-file/proxy-words.js';
 import type { TlsRequest } from '../model/probe-request.js';
 import { shellQuote } from '../model/shell-quote.js';
 
 /** Returns the openssl command that prints the certificate of the request's target. Returns undefined if the cluster has no such target. */
-export function handshakeOf({ to }: TlsRequest, cluster: Cluster): string | undefined {
-  const target = placeOf(to, cluster);
+export function opensslCommandOf({ to }: TlsRequest, cluster: Cluster): string | undefined {
+  const target = targetAddressOf(to, cluster);
   if (target === undefined) return undefined;
   const { hostname, port } = new URL(target.url);
   const serverName = target.tls?.serverName ?? (target.host === undefined ? hostname : new URL(`https://${target.host}`).hostname);

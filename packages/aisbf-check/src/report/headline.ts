@@ -1,5 +1,5 @@
 import type { Gap } from '../record/gaps.js';
-import { declarationIn, labelOf } from './additions.js';
+import { declarationIn, declarationLabel } from './additions.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { Document } from './document.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
@@ -15,7 +15,7 @@ export interface Headline {
 function remedyOf({ declare, example }: NotCovered): string | undefined {
   if (declare.startsWith('--')) return `add ${declare}`;
   const name = declarationIn(example);
-  return name === undefined ? undefined : `add ${labelOf(name)}`;
+  return name === undefined ? undefined : `add ${declarationLabel(name)}`;
 }
 
 function notTestedText({ coverage }: Document, brief: boolean): string {

@@ -8,7 +8,7 @@ import type { Finding } from '../model/finding.js';
 import type { SourceLocation, Spec } from '../model/spec.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Document } from './document.js';
-import { renderFinding, waivedWords } from './finding-text.js';
+import { renderFinding, waivedText } from './finding-text.js';
 import { newJUnit } from './junit-builder.js';
 import { oneLine } from './one-line.js';
 import { repeatCommand } from './repeat.js';
@@ -102,7 +102,7 @@ function fillFinding(testCase: TestCase, finding: Finding, record: string | null
     testCase
       .failure(title, id)
       .stacktrace(cdataText(terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))));
-  else skipWithReason(testCase, `waived ${waivedWords(waived)}`);
+  else skipWithReason(testCase, `waived ${waivedText(waived)}`);
 }
 
 /** Adds a test case for each difference, each equal topic and each gap of `gate --against`. */

@@ -5,7 +5,7 @@ import { spentBy } from '../record/spent.js';
 import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
-import { groupsOf } from './failing-cases.js';
+import { groupSimilarCases } from './failing-cases.js';
 import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand } from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
@@ -107,7 +107,7 @@ function renderFailedCases(view: RunView): string {
   const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
   const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
-  const groups = groupsOf([...failed, ...unknown], false);
+  const groups = groupSimilarCases([...failed, ...unknown], false);
   if (groups.length === 0) return '';
   const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells }) => {
     const more = cells.length === 1 ? '' : ` and ${cells.length - 1} more like it`;

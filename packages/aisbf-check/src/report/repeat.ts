@@ -3,7 +3,7 @@ import { curlOf } from '../diagnose/describe/curl.js';
 import { redisCommandOf, statementOf } from '../diagnose/describe/store-commands.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
-import { handshakeOf } from './handshake.js';
+import { opensslCommandOf } from './handshake.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
 /** Returns the cluster as seen from the test case's vantage point, because each vantage point has its own addresses. */
@@ -20,7 +20,7 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
     case 'redis':
       return redisCommandOf(request, cluster);
     case 'tls':
-      return handshakeOf(request, cluster);
+      return opensslCommandOf(request, cluster);
     // A bracket and a convergence consist of several requests. The command repeats one that went to the test case's target.
     case 'bracket': {
       const stimulus = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];

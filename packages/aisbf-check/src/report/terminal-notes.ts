@@ -27,7 +27,7 @@ export function renderSkipped(view: RunView, { verdict, inconclusive }: Document
 }
 
 /** Lists the checks that neither passed nor failed, with their reasons. */
-export function renderOpenChecks({ checks }: Document, style: Style, width: number): string {
+export function renderChecksWithoutResult({ checks }: Document, style: Style, width: number): string {
   const lines = checks.flatMap(({ id, verdict, reason }) =>
     reason === null ? [] : [`  ${style.dim(verdict.padEnd(14))} ${wrap(`${id}: ${reason}`, width, 17)}`],
   );
@@ -63,7 +63,7 @@ export function renderDrained(view: RunView): string {
 }
 
 /** Notes that the budget did not cover every identity on every node. Only a failed run needs this, because otherwise the headline says it. */
-export function renderSpread({ verdict, coverage }: Document, style: Style, width: number): string {
+export function renderIdentityGap({ verdict, coverage }: Document, style: Style, width: number): string {
   const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
   if (verdict !== 'fail' || gap === undefined) return '';
   return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${gap.area}: ${gap.declare}; to test all, set ${gap.example}`, width, 17)}`;

@@ -13,16 +13,16 @@ import { singleNodeOf } from './single-node.js';
 import { renderSpecFailures, renderSpecList } from './specs/spec-terminal.js';
 import { type Style, styleOf } from './style.js';
 import {
+  renderChecksWithoutResult,
   renderConvergence,
   renderDrained,
   renderFlaky,
   renderFooter,
-  renderOpenChecks,
+  renderIdentityGap,
   renderProblems,
   renderProxy,
   renderRemarks,
   renderSkipped,
-  renderSpread,
 } from './terminal-notes.js';
 import { terminalText } from './terminal-text.js';
 import { truncationOf } from './truncation.js';
@@ -115,7 +115,7 @@ function renderResult({ view, document, style, width }: Report, { full, brief }:
 
 const renderNotes = ({ view, document, style, width }: Report): string =>
   lines(
-    renderSpread(document, style, width),
+    renderIdentityGap(document, style, width),
     renderFlaky(view, style, width),
     renderRemarks(document, style, width),
     renderDrained(view),
@@ -180,7 +180,7 @@ function renderAll(report: Report): string {
     specs,
     lines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
     lines(...additionLines(additions, UNLIMITED, width)),
-    lines(renderOpenChecks(document, style, width), renderNotes(report)),
+    lines(renderChecksWithoutResult(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
     failing === '' && specs === '' ? '' : renderReminder(report),

@@ -1,6 +1,6 @@
 import { sumBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
-import { criticalPath, type Step } from './critical-path.js';
+import { type CriticalPathStep, criticalPath } from './critical-path.js';
 
 /** A breakdown of a run's duration, in milliseconds. */
 export interface Timing {
@@ -16,11 +16,11 @@ export interface Timing {
 }
 
 /** Returns how much of the gap before a probe was its declared pause. */
-const pauseOf = ({ observation: { question }, gapMs }: Step): number =>
+const pauseOf = ({ observation: { question }, gapMs }: CriticalPathStep): number =>
   Math.min(gapMs, question.kind === 'http' ? (question.pauseMs ?? 0) : 0);
 
 /** Computes the timing of a run, and the critical path that it is based on. */
-export function timingOf({ observations, ended }: RunRecord): Timing & { readonly path: readonly Step[] } {
+export function timingOf({ observations, ended }: RunRecord): Timing & { readonly path: readonly CriticalPathStep[] } {
   const path = criticalPath(observations);
   const last = path.at(-1)?.observation;
   const durationMs = ended?.durationMs ?? (last === undefined ? 0 : last.atMs + last.durationMs);

@@ -3,7 +3,7 @@ import type { Comparison } from '../changes/against/comparison.js';
 import { comparisonFindings } from '../changes/against/findings.js';
 import type { Check } from '../checks/core/check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
-import { todaysCheck } from '../compat/todays-check.js';
+import { toCurrentCheck } from '../compat/todays-check.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';
@@ -60,7 +60,7 @@ function withComparisonFindings(findings: readonly Finding[], comparison: Compar
 
 /** Evaluates the test cases of a run record and diagnoses the failures. It sends nothing, and the same record, checks and date give the same document. */
 export function assess(record: RunRecord, checks: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
-  return assessWith(record, checks.map(todaysCheck), options, new Map());
+  return assessWith(record, checks.map(toCurrentCheck), options, new Map());
 }
 
 /** Works like `assess`, but reuses `knownResults` instead of evaluating those test cases again. */

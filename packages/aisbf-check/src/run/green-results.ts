@@ -9,7 +9,7 @@ import type { RunRecord } from '../record/events.js';
  * evaluated again from the record, so that the run reports exactly what `aisbf-check judge` will. They cannot be evaluated again one by one, because
  * some test cases read the responses of others.
  */
-export function greenResults(
+export function reusableResults(
   { planned, ended }: RunRecord,
   checks: readonly Check[],
   results: ReadonlyMap<CaseId, TestResult>,

@@ -12,7 +12,7 @@ export { assessWith } from './assess.js';
 export { EarlyFindings } from './early/early-findings.js';
 
 /** Creates the callback that picks which test cases to repeat after a failure: those whose result would best distinguish the possible causes. */
-export const repeatsAmong =
+export const createRepeatChooser =
   (checks: readonly Check[], allow: readonly Allowance[]): ChooseRepeats =>
   (recordSoFar, results, limit) => {
     const hasFailures = [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');

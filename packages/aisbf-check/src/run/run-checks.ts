@@ -5,10 +5,10 @@ import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { findClusterFile } from '../cluster-file/find-cluster-file.js';
 import { loadCluster } from '../cluster-file/load.js';
-import { placed } from '../cluster-file/problem.js';
+import { formatProblem } from '../cluster-file/problem.js';
 import { withProxy } from '../cluster-file/with-proxy.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
-import { todaysCheck } from '../compat/todays-check.js';
+import { toCurrentCheck } from '../compat/todays-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
@@ -24,10 +24,10 @@ import type { ShardOf } from '../probe/shard.js';
 import type { FailedCall } from '../probe/targets/provider-guard.js';
 import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
-import { KeptRecord } from '../record/kept-record.js';
+import { BestEffortRecord } from '../record/kept-record.js';
 import type { Assessment } from '../report/assessment.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
-import { greenResults } from './green-results.js';
+import { reusableResults } from './green-results.js';
 
 export interface RunChecksOptions {
   /** A loaded cluster, or the path of a cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml` in the current folder. */
@@ -123,8 +123,8 @@ export interface Subject {
 /** Loads the cluster and its checks, and applies the caller's permissions and proxy to the cluster. */
 export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const { cluster, allow, proxy, env = process.env, onWarning } = options;
-  const checks = options.checks?.map(todaysCheck);
-  const applyOptions = (declared: Cluster): Cluster => allowing(withProxy(declared, proxy, env), allow);
+  const checks = options.checks?.map(toCurrentCheck);
+  const applyOptions = (declared: Cluster): Cluster => withPermissions(withProxy(declared, proxy, env), allow);
   if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
   const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
   // If the caller passes checks, the full list is not loaded. Unknown ids in `require` are then reported in the result instead of as a warning.
@@ -133,7 +133,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
     file,
     { ...env },
     availableChecks?.map(({ id }) => id),
-    (problem) => onWarning?.(placed(problem, file)),
+    (problem) => onWarning?.(formatProblem(problem, file)),
   );
   const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;
   if (loaded.specs !== undefined && hasCustomSpecsCheck)
@@ -147,7 +147,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
 }
 
 /** Returns the cluster with additional permissions. */
-export const allowing = (cluster: Cluster, allow: readonly Allowance[] = []): Cluster => ({
+export const withPermissions = (cluster: Cluster, allow: readonly Allowance[] = []): Cluster => ({
   ...cluster,
   allow: [...new Set([...cluster.allow, ...allow])],
 });
@@ -208,11 +208,11 @@ const withCertain = (event: RunEvent, certain: readonly string[] | undefined): R
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
-  { run, repeatsAmong, EarlyFindings }: RunModule,
+  { run, createRepeatChooser: repeatsAmong, EarlyFindings }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
-  using recordFile = new KeptRecord(options);
+  using recordFile = new BestEffortRecord(options);
   const selection = selectionOf({ ...options, cluster });
   const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const early = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
@@ -261,7 +261,7 @@ export async function runChecks(options: RunChecksOptions = {}): Promise<RunChec
   };
   const record = await recordRun(subject, { ...options, onJudged }, runModule);
   const { now = new Date(), failOn, baseline } = options;
-  const knownResults = greenResults(record, subject.checks, results);
+  const knownResults = reusableResults(record, subject.checks, results);
   const assessment = runModule.assessWith(record, subject.checks, { now, recordPath: record.path, failOn, baseline }, knownResults);
   return { ...assessment, recordPath: record.path };
 }

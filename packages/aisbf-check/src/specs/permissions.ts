@@ -2,7 +2,7 @@ import { uniq } from 'es-toolkit';
 import type { CheckContext } from '../checks/core/check.js';
 import { allowed, identityOf, testUserOf } from '../checks/core/nodes.js';
 import { needMissing, notEvaluated } from '../checks/core/results.js';
-import { notForHere } from '../checks/scenarios/convergence.js';
+import { whyChangesAreForbidden } from '../checks/scenarios/convergence.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
 import { accountOf } from './send/login.js';
@@ -35,7 +35,7 @@ export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): Spec
       allow: missing.join(' and '),
     });
   if (!changesCluster(spec)) return undefined;
-  const production = notForHere(ctx);
+  const production = whyChangesAreForbidden(ctx);
   if (production !== undefined) return notEvaluated('withheld', `not run: ${production}`, [], { because: 'in-production' });
   return writesAsAnotherUser(ctx, spec, identity)
     ? needMissing('the test user', 'not run: only the dedicated test user may change the cluster')

@@ -1,5 +1,5 @@
 import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { Drive, replay } from '../../src/checks/core/drive.js';
+import { CheckDriver, replay } from '../../src/checks/core/drive.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Responses } from '../../src/checks/core/judging.js';
 import { notSent } from '../../src/checks/core/not-sent.js';
@@ -16,7 +16,7 @@ export const judged = (check: Check, testCase: TestCase, ctx: CheckContext, resp
 
 /** Returns the probes that a test case of a check would send next, given the responses so far. */
 export function wanted(check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses = nothing): readonly ProbeRequest[] {
-  const drive = new Drive();
+  const drive = new CheckDriver();
   drive.add(judgeCase(check, testCase, ctx));
   return drive.advance(responses, (_, error) => {
     throw error;

@@ -1,5 +1,5 @@
 import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { Drive } from '../../src/checks/core/drive.js';
+import { CheckDriver } from '../../src/checks/core/drive.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Responses } from '../../src/checks/core/judging.js';
 import { notSent } from '../../src/checks/core/not-sent.js';
@@ -38,7 +38,7 @@ const fail = (error: unknown): never => {
 function observe(cases: readonly PlannedCase[], ctx: CheckContext, startedMs: number, edits: readonly Edit[]): readonly Observation[] {
   const byKey = new Map<string, Observation>();
   const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
-  const drive = new Drive();
+  const drive = new CheckDriver();
   for (const { check, cell } of cases) drive.add(judgeCase(check, cell, ctx));
   for (let round = 1; ; round++) {
     const open = drive.advance(seen, (_, error) => fail(error));

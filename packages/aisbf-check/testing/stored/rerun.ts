@@ -1,5 +1,5 @@
 import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { Drive } from '../../src/checks/core/drive.js';
+import { CheckDriver } from '../../src/checks/core/drive.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../src/checks/core/judging.js';
 import { notSent } from '../../src/checks/core/not-sent.js';
@@ -82,7 +82,7 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
   };
   // Round 0 holds the requests that detected the AISBF release. Checks read them too.
   for (const { question } of record.observations.filter((one) => one.round === 0)) storeResponse(question, 0);
-  const drive = new Drive();
+  const drive = new CheckDriver();
   function* judge(check: Check, testCase: TestCase): Judging<void> {
     results.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
   }

@@ -3,7 +3,7 @@ import process from 'node:process';
 import { Command, CommanderError } from 'commander';
 import { z } from 'zod';
 import { recordCommand } from '../recorder/command.js';
-import { startsNode } from './start-command.js';
+import { withStartAction } from './start-command.js';
 
 const USAGE_EXIT_CODE = 64;
 const CRASH_EXIT_CODE = 70;
@@ -16,7 +16,7 @@ const writeUsageError = (text: string, write: (text: string) => void): void =>
 
 /** Runs the `fake-aisbf` command with the given arguments. @returns the exit code */
 export async function main(argv: readonly string[]): Promise<number> {
-  const program = startsNode(new Command('fake-aisbf'))
+  const program = withStartAction(new Command('fake-aisbf'))
     .description(
       'Starts a fake AISBF node with fake AI providers on this machine, for the tests of a client. It needs no database and no Redis.',
     )

@@ -50,7 +50,7 @@ async function run({ port, model, behave = [], cache, json, ...options }: StartO
 }
 
 /** Adds the options and the action that start a fake node. The node runs until SIGINT or SIGTERM. */
-export function startsNode(command: Command): Command {
+export function withStartAction(command: Command): Command {
   return command
     .option('--port <port>', 'port on 127.0.0.1; 0 for a free one', integerUpTo(65_535), DEFAULT_PORT)
     .option('--release <version>', 'release of AISBF to behave like', DEFAULT_RELEASE)

@@ -20,7 +20,7 @@ const PLACEHOLDER_USERNAME = 'aisbf-check-nobody';
 const TIMEOUT_MS = 60_000;
 
 /** Returns false if the behaviour's request needs a user token and none was given. */
-export function canAsk(node: Node, { request: { as } }: Behaviour): boolean {
+export function hasCredentialsFor(node: Node, { request: { as } }: Behaviour): boolean {
   return as !== 'user' || node.user !== undefined;
 }
 

@@ -37,9 +37,9 @@ export interface Behaviour {
 }
 
 /** Formats the status and the unchanged body. */
-export const whole = ({ status, text }: Reply): string => (text === '' ? String(status) : `${status} ${text}`);
+export const statusAndBody = ({ status, text }: Reply): string => (text === '' ? String(status) : `${status} ${text}`);
 
 type Part = Pick<Behaviour, 'id' | 'title' | 'citation' | 'request'>;
 
 /** Defines a behaviour. The default `show` suits responses that contain nothing cluster-specific. */
-export const behaviour = (part: Part, show: Behaviour['show'] = whole): Behaviour => ({ ...part, show });
+export const behaviour = (part: Part, show: Behaviour['show'] = statusAndBody): Behaviour => ({ ...part, show });

@@ -1,4 +1,4 @@
-import { type Reply, whole } from './behaviour.js';
+import { type Reply, statusAndBody } from './behaviour.js';
 import type { Release } from './releases.js';
 
 /** The result of the access check, a `GET /health` with the user's global token. A node is compared with releases only if it is `open`. */
@@ -18,7 +18,7 @@ export type Door =
 
 /** Classifies the response to the access check, first by comparing it with the recorded responses of the releases. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
-  const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === whole(reply));
+  const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
   if (matchesRecorded('health-global')) return 'open';
   if (matchesRecorded('health-stranger')) return 'token-unknown';
   if (matchesRecorded('health-user')) return 'token-of-a-user';

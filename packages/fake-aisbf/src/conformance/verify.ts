@@ -1,4 +1,4 @@
-import { canAsk, type Node, responseOf } from './ask-node.js';
+import { hasCredentialsFor, type Node, responseOf } from './ask-node.js';
 import type { Asker, Behaviour } from './behaviour.js';
 import type { Release } from './releases.js';
 
@@ -63,7 +63,7 @@ const identify = ({ id, title, citation, request: { as } }: Behaviour) => ({ id,
 const gapOf = (behaviour: Behaviour, gap: Gap, why: string): Sight => ({ ...identify(behaviour), seen: undefined, gap, why });
 
 async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
-  if (!canAsk(node, behaviour)) return gapOf(behaviour, 'needs-user', 'needs a user: --user-token and --username');
+  if (!hasCredentialsFor(node, behaviour)) return gapOf(behaviour, 'needs-user', 'needs a user: --user-token and --username');
   try {
     const reply = await responseOf(node, behaviour.request);
     // None of these requests reaches a provider, so a 429 means that we are being rate-limited.

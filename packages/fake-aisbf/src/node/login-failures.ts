@@ -3,7 +3,7 @@ const WINDOW_MS = 300_000;
 
 /** Counts failed dashboard logins by client address and username. The counts are local to this process. */
 export class LoginFailures {
-  private readonly at = new Map<string, readonly number[]>();
+  private readonly failureTimes = new Map<string, readonly number[]>();
 
   /** Returns whether the user has recently failed too often from that address. */
   isLocked(address: string, name: string, now: number = Date.now()): boolean {
@@ -11,15 +11,15 @@ export class LoginFailures {
   }
 
   note(address: string, name: string, now: number = Date.now()): void {
-    this.at.set(keyOf(address, name), [...this.recent(address, name, now), now]);
+    this.failureTimes.set(keyOf(address, name), [...this.recent(address, name, now), now]);
   }
 
   forget(address: string, name: string): void {
-    this.at.delete(keyOf(address, name));
+    this.failureTimes.delete(keyOf(address, name));
   }
 
   private recent(address: string, name: string, now: number): readonly number[] {
-    return (this.at.get(keyOf(address, name)) ?? []).filter((time) => now - time < WINDOW_MS);
+    return (this.failureTimes.get(keyOf(address, name)) ?? []).filter((time) => now - time < WINDOW_MS);
   }
 }
 

@@ -29,7 +29,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
     config.type === 'ollama' ? `${config.endpoint}/api/tags` : `${config.endpoint.replace(/\/+$/, '').replace(/\/v1$/, '')}/models`;
   try {
     await buildProvider(node, id, null);
-    const response = await node.upstream.ask({
+    const response = await node.upstream.send({
       provider: id,
       method: 'GET',
       url,

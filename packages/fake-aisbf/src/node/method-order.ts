@@ -2,11 +2,11 @@ import cluster from 'node:cluster';
 import { networkInterfaces } from 'node:os';
 
 /** Returns the nth permutation of the items. `nth` wraps around after the last permutation. */
-export function inOrder(items: readonly string[], nth: number): readonly string[] {
+export function nthPermutation(items: readonly string[], nth: number): readonly string[] {
   const [first, ...others] = items;
   if (first === undefined) return [];
   const position = nth % items.length;
-  return inOrder(others, Math.floor(nth / items.length)).toSpliced(position, 0, first);
+  return nthPermutation(others, Math.floor(nth / items.length)).toSpliced(position, 0, first);
 }
 
 /**
@@ -18,7 +18,7 @@ export function methodOrder(methods: readonly string[], port: number): readonly 
   const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ family }) => family === 'IPv4'));
   // Only the last octet is used. Containers differ in it on their shared network, and the other octets could cancel that difference out.
   const lastOctets = addresses.map(({ address }) => Number(address.split('.').at(-1)));
-  return inOrder(
+  return nthPermutation(
     methods,
     lastOctets.reduce((sum, number) => sum + number, port + (cluster.worker?.id ?? 0)),
   );

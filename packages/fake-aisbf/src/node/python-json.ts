@@ -20,7 +20,7 @@ const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 class Scanner {
   constructor(private readonly text: string) {}
 
-  skip(from: number): number {
+  skipWhitespace(from: number): number {
     let at = from;
     while (at < this.text.length && WHITESPACE.test(this.text.charAt(at))) at += 1;
     return at;
@@ -51,27 +51,27 @@ class Scanner {
   }
 
   private object(begin: number): number {
-    let at = this.skip(begin + 1);
+    let at = this.skipWhitespace(begin + 1);
     if (this.text.charAt(at) === '}') return at + 1;
     for (;;) {
       if (this.text.charAt(at) !== '"') throw new ScanError('Expecting property name enclosed in double quotes', at);
-      at = this.skip(this.string(at));
+      at = this.skipWhitespace(this.string(at));
       if (this.text.charAt(at) !== ':') throw new ScanError("Expecting ':' delimiter", at);
-      at = this.skip(this.value(this.skip(at + 1)));
+      at = this.skipWhitespace(this.value(this.skipWhitespace(at + 1)));
       if (this.text.charAt(at) === '}') return at + 1;
       if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
-      at = this.skip(at + 1);
+      at = this.skipWhitespace(at + 1);
     }
   }
 
   private list(begin: number): number {
-    let at = this.skip(begin + 1);
+    let at = this.skipWhitespace(begin + 1);
     if (this.text.charAt(at) === ']') return at + 1;
     for (;;) {
-      at = this.skip(this.value(at));
+      at = this.skipWhitespace(this.value(at));
       if (this.text.charAt(at) === ']') return at + 1;
       if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
-      at = this.skip(at + 1);
+      at = this.skipWhitespace(at + 1);
     }
   }
 }
@@ -80,7 +80,7 @@ class Scanner {
 export function findJsonFault(text: string): JsonFault | undefined {
   const scanner = new Scanner(text);
   try {
-    const end = scanner.skip(scanner.value(scanner.skip(0)));
+    const end = scanner.skipWhitespace(scanner.value(scanner.skipWhitespace(0)));
     return end < text.length ? { message: 'Extra data', at: end } : undefined;
   } catch (fault) {
     if (fault instanceof ScanError) return { message: fault.fault, at: fault.at };

@@ -12,7 +12,7 @@ const windows = [
 
 /** Limits clients by token or address. Counts are per process, so n nodes together allow n times the limit. */
 export class RateLimiter {
-  private readonly seen = new Map<string, readonly number[]>();
+  private readonly requestTimes = new Map<string, readonly number[]>();
 
   constructor(private readonly settings: AisbfConfig['client_rate_limiting']) {}
 
@@ -22,11 +22,11 @@ export class RateLimiter {
     const kind = /^\/(api|mcp)\//.test(path) || path === '/v1/models' ? 'api' : 'general';
     for (const { key, seconds } of windows) {
       const bucket = `${kind}:${client}:${key}`;
-      const within = (this.seen.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
+      const within = (this.requestTimes.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
       const limit = this.settings[kind][key];
       if (limit <= 0) continue;
       if (within.length >= limit) return { retryAfter: Math.floor(((within[0] ?? now) - now) / 1000 + seconds) + 1 };
-      this.seen.set(bucket, [...within, now]);
+      this.requestTimes.set(bucket, [...within, now]);
     }
     return undefined;
   }

@@ -34,7 +34,7 @@ function toResponse(result: ChatResult, headers: Readonly<Record<string, string>
 interface RouteOptions {
   readonly strict?: boolean;
   /** Only one route reports a failover in response headers. */
-  readonly tellsFailover?: boolean;
+  readonly hasFailoverHeaders?: boolean;
 }
 
 type Route = (call: RouteCall, c: NodeContext) => Promise<ChatResult>;
@@ -47,7 +47,7 @@ function chatRoute(app: Hono<Env>, node: FakeNode, path: string, route: Route, o
     const { userId, tokenId } = c.var.session;
     const chat = () => route({ node, request: validated.request, caller: { userId, tokenId } }, c);
     const result = await (node.quirks.has('mixes-answers') ? node.mixed.exchange(chat) : chat());
-    const failover = options.tellsFailover && result.kind === 'dict' ? failoverHeaders(result.body['aisbf_failover']) : {};
+    const failover = options.hasFailoverHeaders && result.kind === 'dict' ? failoverHeaders(result.body['aisbf_failover']) : {};
     const executed = 'executed' in result && result.executed === true;
     return toResponse(result, { ...failover, ...(executed ? { vary: 'Cookie' } : {}) });
   });
@@ -73,7 +73,7 @@ function completionsRoute(app: Hono<Env>, node: FakeNode): void {
 
 export function chatRoutes(app: Hono<Env>, node: FakeNode): void {
   completionsRoute(app, node);
-  chatRoute(app, node, '/api/v1/chat/completions', globalChat, { tellsFailover: true });
+  chatRoute(app, node, '/api/v1/chat/completions', globalChat, { hasFailoverHeaders: true });
   chatRoute(app, node, '/api/rotations/chat/completions', rotationPathChat);
   chatRoute(app, node, '/api/autoselect/chat/completions', autoselectPathChat);
   chatRoute(app, node, '/api/:provider/chat/completions', (call, c) => providerPathChat(call, c.req.param('provider') ?? ''), {

@@ -42,7 +42,7 @@ function providerAndModel(node: FakeNode, body: JsonObject): readonly [provider:
 /** Forwards the request and returns the provider's response. */
 async function forward(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
   try {
-    const response = await node.upstream.ask({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
+    const response = await node.upstream.send({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
     const content = parse(response.text);
     return Response.json(content === undefined ? { detail: response.text } : content, { status: response.status });
   } catch (cause) {

@@ -25,7 +25,7 @@ export interface UpstreamCall {
 
 /** The HTTP client with which the node calls providers. */
 export interface UpstreamClient {
-  ask(call: UpstreamCall): Promise<UpstreamResponse>;
+  send(call: UpstreamCall): Promise<UpstreamResponse>;
   open(call: UpstreamCall): Promise<UpstreamStream>;
   /** Waits before a call is repeated. */
   pause(ms: number): Promise<void>;
@@ -71,7 +71,7 @@ export function upstreamClient(): UpstreamClient {
   };
   return {
     open,
-    async ask(call) {
+    async send(call) {
       const response = await open(call);
       try {
         return { status: response.status, text: await response.body.text(), header: response.header };

@@ -29,15 +29,15 @@ export class UserHandlers {
   constructor(private readonly database: NodeDatabase) {}
 
   async providers(userId: number): Promise<Parsed<ProviderConfig>> {
-    return parseRows(await this.frozen('provider', userId), parseUserProvider);
+    return parseRows(await this.cachedRows('provider', userId), parseUserProvider);
   }
 
   async rotations(userId: number): Promise<Parsed<RotationConfig>> {
-    return parseRows(await this.frozen('rotation', userId), parseUserRotation);
+    return parseRows(await this.cachedRows('rotation', userId), parseUserRotation);
   }
 
   async autoselects(userId: number): Promise<Parsed<AutoselectConfig>> {
-    return parseRows(await this.frozen('autoselect', userId), parseUserAutoselect);
+    return parseRows(await this.cachedRows('autoselect', userId), parseUserAutoselect);
   }
 
   /** Clears the user's cache entries. @returns how many there were */
@@ -47,7 +47,7 @@ export class UserHandlers {
     return keys.length;
   }
 
-  private frozen(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]> {
+  private cachedRows(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]> {
     const key = `${kind}_${userId}`;
     const known = this.rows.get(key);
     if (known) return known;

@@ -1,5 +1,5 @@
 import { request } from 'undici';
-import { type HostNames, judged, normalise } from './normalise.js';
+import { type HostNames, normalise, recordedHeaders } from './normalise.js';
 import { authorization, type RecordedResponse, type Row } from './recording.js';
 
 const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
@@ -8,7 +8,7 @@ const headerText = (value: string | string[] | undefined): string => (Array.isAr
  * Sends one request of a recording to a node and returns the normalised response.
  * @throws if the node does not respond within 2 minutes (a failing rotation can take 30 seconds)
  */
-export async function ask(url: string, row: Row, hosts: HostNames): Promise<RecordedResponse> {
+export async function recordResponseTo(url: string, row: Row, hosts: HostNames): Promise<RecordedResponse> {
   const text = row.text ?? (row.body === undefined ? undefined : JSON.stringify(row.body));
   const response = await request(new URL(row.path, url), {
     method: row.method,
@@ -23,7 +23,7 @@ export async function ask(url: string, row: Row, hosts: HostNames): Promise<Reco
   return normalise({
     status: response.statusCode,
     contentType: headerText(response.headers['content-type']),
-    headers: judged(headers),
+    headers: recordedHeaders(headers),
     text: await response.body.text(),
     hosts,
   });

@@ -9,7 +9,7 @@ export type HostNames = readonly (readonly [from: string, to: string])[];
 const RECORDED_HEADERS = /^(allow|vary|retry-after|location|www-authenticate|access-control-.*|x-aisbf-.*)$/;
 
 /** The headers a recording keeps, sorted by name. */
-export function judged(headers: Iterable<readonly [string, string]>): Record<string, string> {
+export function recordedHeaders(headers: Iterable<readonly [string, string]>): Record<string, string> {
   return Object.fromEntries(
     [...headers]
       .map(([name, value]) => [name.toLowerCase(), value] as const)

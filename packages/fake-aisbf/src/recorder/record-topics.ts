@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import process from 'node:process';
 import { execaCommand } from 'execa';
-import { ask } from './ask.js';
+import { recordResponseTo } from './ask.js';
 import type { HostNames } from './normalise.js';
 import type { Recording, Topic } from './recording.js';
 import { topics } from './topics/registry.js';
@@ -24,7 +24,7 @@ async function record(topic: Topic, options: RecordOptions, hosts: HostNames): P
   for (const row of topic.rows) {
     const { id, ...request } = row;
     // Requests are sequential, because each depends on the state that the earlier ones left in the node.
-    recordings.push({ id, request, response: await ask(options.url, row, hosts) });
+    recordings.push({ id, request, response: await recordResponseTo(options.url, row, hosts) });
   }
   return recordings;
 }

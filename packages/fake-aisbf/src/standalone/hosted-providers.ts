@@ -107,7 +107,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     },
     client: {
       open,
-      async ask(call) {
+      async send(call) {
         const { status, header, body } = await open(call);
         const text = await body.text().catch((cause: unknown) => {
           throw connectionLostError(cause);

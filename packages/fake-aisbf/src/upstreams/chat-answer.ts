@@ -1,4 +1,4 @@
-import { type Completion, firstChoice, toldToSay } from './prompt.js';
+import { type Completion, firstChoice, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { matchingRules, type ScriptRule } from './script.js';
 
@@ -35,11 +35,11 @@ export function chatAnswer(state: ProviderState, number: number, request: Comple
   // An autoselect's selection prompt quotes the client's prompt, so the script must not be applied to it.
   const choice = firstChoice(request.text);
   if (choice !== undefined) {
-    return { text: toldToSay(request.text) ?? `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>` };
+    return { text: wordToRepeat(request.text) ?? `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>` };
   }
   if (state.behaviour.kind === 'same-text') return { text: state.behaviour.text ?? 'Certainly. Here is what you wanted.' };
   // The checker identifies responses by a repeated word, so a broad script rule must not replace it.
-  const word = toldToSay(request.text);
+  const word = wordToRepeat(request.text);
   if (word !== undefined) return { text: word };
   const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })
     .map((rule) => scriptedAnswer(rule, request))

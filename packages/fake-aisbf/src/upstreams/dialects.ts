@@ -1,5 +1,5 @@
 import type { Dialect } from './behaviour.js';
-import { type OpenaiForm, ollama, openaiIn, type Protocol, type Said, sse } from './response.js';
+import { type CompletionContent, type OpenaiForm, ollama, openaiIn, type Protocol, sse } from './response.js';
 
 const THOUGHT = '<think>\n好的, überlegen 🤔\n</think>\n\n';
 const FILTERS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
@@ -51,7 +51,7 @@ export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: s
 }
 
 /** Returns the text as a model of that dialect would write it, in either protocol. */
-export function textIn(dialect: Dialect, text: Said['text']): string {
+export function textIn(dialect: Dialect, text: CompletionContent['text']): string {
   if (dialect === 'empty') return '';
   return dialect === 'think-tags' ? `${THOUGHT}${text}` : text;
 }
@@ -59,5 +59,5 @@ export function textIn(dialect: Dialect, text: Said['text']): string {
 /** A model with hidden reasoning returns no text because it has used all the tokens that a short chat allows. */
 const HIDDEN_REASONING_TOKENS = 64;
 
-export const usageIn = (dialect: Dialect, usage: Said['usage']): Said['usage'] =>
+export const usageIn = (dialect: Dialect, usage: CompletionContent['usage']): CompletionContent['usage'] =>
   dialect === 'empty' ? { ...usage, completion: Math.max(usage.completion, HIDDEN_REASONING_TOKENS) } : usage;

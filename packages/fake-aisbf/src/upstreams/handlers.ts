@@ -4,7 +4,7 @@ import { protocolIn, textIn, usageIn } from './dialects.js';
 import { embeddingList } from './embeddings.js';
 import { firstChoice, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
-import { inPieces, type Protocol, type Said } from './response.js';
+import { type CompletionContent, inPieces, type Protocol } from './response.js';
 
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
@@ -41,7 +41,7 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
   const dialect = firstChoice(text) === undefined ? (state.dialect ?? 'plain') : 'plain';
   const answer = chatAnswer(state, number, completion);
   const protocol = protocolIn(dialect, name, answer.tool);
-  const content: Said = {
+  const content: CompletionContent = {
     provider: state.name,
     number,
     model,
@@ -79,7 +79,7 @@ async function delayOrReject(state: ProviderState, request: Request): Promise<Re
   );
 }
 
-function usageOf({ behaviour }: ProviderState): Said['usage'] {
+function usageOf({ behaviour }: ProviderState): CompletionContent['usage'] {
   return behaviour.kind === 'usage' ? { prompt: 1, completion: behaviour.totalTokens - 1 } : DEFAULT_USAGE;
 }
 

@@ -57,4 +57,4 @@ export function firstChoice(text: string): string | undefined {
 }
 
 /** Returns the last word of a prompt that contains "repeat after me". A fake provider replies with that word. */
-export const toldToSay = (text: string): string | undefined => /\brepeat after me\b[\s\S]*?(\S+)\s*$/.exec(text)?.[1];
+export const wordToRepeat = (text: string): string | undefined => /\brepeat after me\b[\s\S]*?(\S+)\s*$/.exec(text)?.[1];

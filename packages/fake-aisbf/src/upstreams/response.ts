@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The content of a completion, independent of the protocol. */
-export interface Said {
+export interface CompletionContent {
   readonly provider: string;
   readonly number: number;
   readonly model: string;
@@ -12,8 +12,8 @@ export interface Said {
 /** Formats a completion in a provider's protocol, as one JSON body or as the lines of a stream. */
 export interface Protocol {
   readonly streamType: string;
-  whole(content: Said): Readonly<Record<string, unknown>>;
-  stream(content: Said): readonly string[];
+  whole(content: CompletionContent): Readonly<Record<string, unknown>>;
+  stream(content: CompletionContent): readonly string[];
 }
 
 /** The delay is long enough to distinguish a buffered stream from one that is forwarded chunk by chunk. */
@@ -40,7 +40,7 @@ export interface OpenaiForm {
 
 export function openaiIn(form: OpenaiForm): Protocol {
   const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = form;
-  const head = ({ provider, number, model }: Said, object: string) => ({
+  const head = ({ provider, number, model }: CompletionContent, object: string) => ({
     id: `chatcmpl-${provider}-${number}`,
     object,
     created: seconds(),
@@ -81,7 +81,7 @@ export const ollama: Protocol = {
   ],
 };
 
-function openaiUsage({ prompt, completion }: Said['usage']) {
+function openaiUsage({ prompt, completion }: CompletionContent['usage']) {
   return { prompt_tokens: prompt, completion_tokens: completion, total_tokens: prompt + completion };
 }
 

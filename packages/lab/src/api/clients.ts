@@ -1,6 +1,6 @@
 import type { ClientOptions } from 'fake-aisbf';
 import { chooseById } from '../choose-by-id.js';
-import { declared } from '../faults/edit-identity.js';
+import { findDeclaredIdentity } from '../faults/edit-identity.js';
 import { tokenOf } from '../files/secrets.js';
 import type { Lab, TargetOptions } from '../lab.js';
 import type { SpecIdentity } from '../spec/spec.js';
@@ -23,7 +23,7 @@ export function clientOptions(lab: Lab, id: string | undefined, options: TargetO
   const { on } = parseOptions('clientOptions', targetOptionsSchema, options);
   const cluster = lab.internals.cluster.current();
   const { url } = on === undefined ? cluster.entry : chooseById('node', chooseById('node', on, lab.spec.nodes).name, cluster.nodes);
-  const { username, token } = declared(cluster, findIdentity(lab.spec.identities, id).name);
+  const { username, token } = findDeclaredIdentity(cluster, findIdentity(lab.spec.identities, id).name);
   return {
     baseURL: username === undefined ? `${url}/api/v1` : `${url}/api/u/${encodeURIComponent(username)}`,
     apiKey: token.replace(/^\$\{(\w+)\}$/, (reference, name: string) => lab.env[name] ?? reference),

@@ -1,7 +1,7 @@
 import { limitAsync } from 'es-toolkit';
 import { LabUsageError } from '../errors.js';
 import type { Fault } from '../faults/define-fault.js';
-import { demandEngine, demandNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
+import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
 import { clearResponseCaches } from '../faults/forget-keys.js';
 import { proveInForce } from '../faults/with-faults.js';
 import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
@@ -90,8 +90,8 @@ export class FaultInjector {
       typeof request === 'object'
         ? findTarget(request, on, spec)
         : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: on }) }, spec);
-    demandNodeKind(fault, nodeKind);
-    demandEngine(fault, engine);
+    assertFaultSupportsNodeKind(fault, nodeKind);
+    assertFaultSupportsEngine(fault, engine);
     return fault.on(this.#lab, place);
   }
 }

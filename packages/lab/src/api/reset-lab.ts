@@ -1,5 +1,5 @@
 import { clearResponseCaches } from '../faults/forget-keys.js';
-import { forgetCooldowns } from '../faults/provider-fault.js';
+import { clearProviderCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { proveStarted } from '../ready.js';
@@ -17,7 +17,7 @@ export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void>
   await injector.revertAll();
   // Nodes count the failures of a provider in memory, and only a restart makes them forget.
   const providersMisbehaved = await lab.internals.providerSettings.restore();
-  for (const provider of upstreamNames(lab.spec)) await forgetCooldowns(lab, provider);
+  for (const provider of upstreamNames(lab.spec)) await clearProviderCooldown(lab, provider);
   await Promise.all([...lab.nodes, lab.staging].map((node) => restoreNode(lab, node, providersMisbehaved)));
   await clearResponseCaches(lab);
   for (const fault of lab.internals.startFaults) await injector.injectTargeted(fault);

@@ -33,4 +33,4 @@ export function byHandAddresses(spec: LabSpec, upstreamHeader: string): LabAddre
 }
 
 /** The addresses of the stores inside the Compose network. */
-export const inside = { mysql: { host: 'mysql', port: DATABASE_PORT }, redis: { host: 'redis', port: REDIS_PORT } } as const;
+export const composeStoreAddresses = { mysql: { host: 'mysql', port: DATABASE_PORT }, redis: { host: 'redis', port: REDIS_PORT } } as const;

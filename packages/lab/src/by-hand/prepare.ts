@@ -17,7 +17,7 @@ import { globalTokensOf, makeSecrets } from '../files/secrets.js';
 import { serverSeed } from '../files/seed-sql.js';
 import { writeHome } from '../files/write-home.js';
 import { queryAsRoot } from '../stores/mysql-root.js';
-import { byHandAddresses, byHandSpec, inside } from './addresses.js';
+import { byHandAddresses, byHandSpec, composeStoreAddresses } from './addresses.js';
 
 const DATABASE_TIMEOUT_MS = 120_000;
 const OWNER_ONLY_MODE = 0o600;
@@ -34,7 +34,7 @@ const envFile = join(folder, 'lab.env');
 async function prepare(outputFolder: string, rootPassword: string): Promise<void> {
   const spec = byHandSpec();
   const secrets = makeSecrets(spec);
-  const { root, script, answers: isDatabaseUp } = queryAsRoot('mysql', () => ({ ...inside.mysql, password: rootPassword }));
+  const { root, script, ping: isDatabaseUp } = queryAsRoot('mysql', () => ({ ...composeStoreAddresses.mysql, password: rootPassword }));
   for (const since = Date.now(); !(await isDatabaseUp().catch(() => false)); await sleep(250)) {
     // After the timeout, one more query throws the connection error.
     if (Date.now() - since > DATABASE_TIMEOUT_MS) await root('SELECT 1');
@@ -43,7 +43,7 @@ async function prepare(outputFolder: string, rootPassword: string): Promise<void
   for (const node of [...spec.nodes, spec.staging]) {
     const home = join(outputFolder, 'nodes', node.id);
     const surroundings = {
-      ...inside,
+      ...composeStoreAddresses,
       folder: `${home}/.aisbf`,
       port: NODE_PORT,
       listen: '0.0.0.0',

@@ -8,7 +8,7 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NOT_FOUND = 127;
 const NOT_RUNNABLE = 126;
 
-export interface Ended {
+export interface CommandExit {
   /** As in a shell: the command's exit code, or 128 plus the number of the signal that ended it. */
   readonly exitCode: number;
 }
@@ -17,7 +17,7 @@ export interface Ended {
  * Runs a command with this process's working directory and stdio, forwards signals to it, and waits until it exits.
  * @throws CommandNotRun if it cannot be started
  */
-export async function runCommand(words: readonly string[], env: Readonly<Record<string, string>>): Promise<Ended> {
+export async function runCommand(words: readonly string[], env: Readonly<Record<string, string>>): Promise<CommandExit> {
   const [command = '', ...args] = words;
   const child = spawn(command, args, { stdio: 'inherit', env: { ...process.env, ...env } });
   const forward = (signal: NodeJS.Signals): void => {
@@ -27,7 +27,7 @@ export async function runCommand(words: readonly string[], env: Readonly<Record<
   };
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   try {
-    return await new Promise<Ended>((resolve, reject) => {
+    return await new Promise<CommandExit>((resolve, reject) => {
       child.once('error', (cause) => reject(cannotRun(command, cause)));
       child.once('close', (code, signal) => resolve({ exitCode: signal === null ? (code ?? 0) : 128 + constants.signals[signal] }));
     });
@@ -59,7 +59,7 @@ export async function runToolOrCommand(
   env: Readonly<Record<string, string>>,
   subcommands: readonly string[],
   tool: readonly string[],
-): Promise<Ended> {
+): Promise<CommandExit> {
   try {
     return await runCommand(words, env);
   } catch (error) {

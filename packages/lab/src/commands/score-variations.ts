@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { LabUsageError } from '../errors.js';
-import { KeptCases } from '../score/variations/kept-cases.js';
+import { StoredCases } from '../score/variations/kept-cases.js';
 import { notRun, outcomeText, type VariationOutcome, variationsText, variationTotals } from '../score/variations/outcome.js';
 import { type VariationCase, type VariationPlan, variationCases } from '../score/variations/plan.js';
 import { runCases } from '../score/variations/run-cases.js';
@@ -42,11 +42,11 @@ function planOf(options: ScoreCommandOptions, storedPlan: VariationPlan | undefi
  * @returns 0 if every planned case is diagnosed correctly, otherwise 1
  */
 export async function scoreVariations(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
-  const kept = options.records === undefined ? undefined : new KeptCases(options.records);
+  const kept = options.records === undefined ? undefined : new StoredCases(options.records);
   const storedPlan = await kept?.plan();
   const plan = planOf(options, storedPlan);
   const cases = variationCases(plan);
-  if (storedPlan === undefined) await kept?.keepPlan(plan);
+  if (storedPlan === undefined) await kept?.storePlan(plan);
 
   const outcomes: VariationOutcome[] = [];
   const pending: VariationCase[] = [];

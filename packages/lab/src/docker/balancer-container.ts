@@ -12,7 +12,7 @@ import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { LabImages } from './images.js';
-import type { Ground } from './surroundings.js';
+import type { ContainerContext } from './surroundings.js';
 
 export interface BalancerContainerOptions {
   readonly image: LabImages['balancer'];
@@ -41,7 +41,7 @@ const isLoaded = (host: string, generation: number): Promise<boolean> => listens
  * Starts nginx or HAProxy in a container, behind a TCP proxy with a stable port. The proxy holds requests during a reload, so a change
  * applies to every request that is sent after it.
  */
-export async function startBalancerContainer(context: Ground, options: BalancerContainerOptions): Promise<BalancerContainer> {
+export async function startBalancerContainer(context: ContainerContext, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
   const folder = path.join(context.warden.dir, 'balancer');
   const file = path.join(folder, program.file);

@@ -1,7 +1,7 @@
 import type { StartedTestContainer } from 'testcontainers';
 import { runtimeClient } from './connect.js';
 import { labelsOf, nameIn } from './labels.js';
-import { lastWords } from './last-words.js';
+import { readExitInfo } from './last-words.js';
 import { LogRing } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
 import { type ReadyCheck, readyWhen } from './ready-when.js';
@@ -180,7 +180,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   try {
     started = await builder.start();
   } catch (cause) {
-    const exitInfo = createdId === undefined ? undefined : await lastWords(docker, createdId);
+    const exitInfo = createdId === undefined ? undefined : await readExitInfo(docker, createdId);
     const why = exitInfo?.ended ?? (cause instanceof Error ? cause.message : String(cause));
     const lines = log.tail() || exitInfo?.lines || '(it wrote nothing)';
     throw new Error(`Failed to start ${plan.part} (${plan.image}): ${why}. Please look at its last lines:\n${lines}`, { cause });

@@ -6,19 +6,19 @@ import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { serverSeed } from '../files/seed-sql.js';
 import type { ContainerChoices } from '../lab-options.js';
 import { startWire } from '../net/wire.js';
-import { byScript } from '../process/package-files.js';
+import { chooseAdvice } from '../process/package-files.js';
 import { startWarden, type Warden } from '../process/warden.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { startBalancerContainer } from './balancer-container.js';
 import { connectDocker, type Docker } from './connect.js';
 import { chooseImages, ImageMissing, type LabImages } from './images.js';
-import { markFolder, removeOwn, sweepDocker } from './leftovers.js';
+import { markFolder, removeLabContainers, sweepDocker } from './leftovers.js';
 import { startMysqlContainer } from './mysql-container.js';
 import { makeNetwork } from './networks.js';
 import { startRedisContainer } from './redis-container.js';
 import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
-import { surroundDockerNode } from './surround-node.js';
+import { setUpDockerNode } from './surround-node.js';
 
 /**
  * The name of the shared network. Docker publishes a container's ports through the network whose name sorts first. For a node that is its
@@ -56,7 +56,7 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     specs.map((spec, index) => {
       const network = nodeNetworks[index];
       if (network === undefined) throw new Error(`Failed to start the lab: ${spec.id} has no network. Please report this.`);
-      return surroundDockerNode(spec, network, shared);
+      return setUpDockerNode(spec, network, shared);
     }),
   );
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
@@ -76,8 +76,8 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     nodes,
     staging,
     balancer,
-    closing: [balancer, mysql, redis],
-    ending: () => removeOwn(docker, dir),
+    serversToClose: [balancer, mysql, redis],
+    removeContainers: () => removeLabContainers(docker, dir),
     async secondMysql(node, name) {
       const network = nodeNetworks[specs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);
@@ -131,7 +131,7 @@ async function tryConnect(): Promise<Docker | string> {
     return await connectDocker();
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return `no container engine responds (${why}). ${byScript('Please start Docker, or as root run: node scripts/ensure-docker.mjs', 'Please start Docker')}`;
+    return `no container engine responds (${why}). ${chooseAdvice('Please start Docker, or as root run: node scripts/ensure-docker.mjs', 'Please start Docker')}`;
   }
 }
 
@@ -167,7 +167,7 @@ export const dockerEngine: Engine = {
     try {
       return await buildLab(plan, docker, images, warden);
     } catch (error) {
-      await removeOwn(docker, warden.dir);
+      await removeLabContainers(docker, warden.dir);
       await warden.release();
       throw error;
     }

@@ -10,7 +10,7 @@ import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { LabNetwork } from './networks.js';
-import type { Ground } from './surroundings.js';
+import type { ContainerContext } from './surroundings.js';
 
 /** Where a node listens in its container. */
 export const NODE_PORT = 8080;
@@ -76,7 +76,7 @@ function proxyVariables(url: string): Readonly<Record<string, string>> {
 }
 
 /** Creates a lab node that runs in its own container. It does not start the node. */
-export function createDockerNode(context: Ground, options: DockerNodeOptions): DockerNode {
+export function createDockerNode(context: ContainerContext, options: DockerNodeOptions): DockerNode {
   const { spec, home, wires, egress, network, front } = options;
   const setup = createEdits(options.setup);
   const extras: NodeExtras = {};

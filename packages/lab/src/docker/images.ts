@@ -1,5 +1,5 @@
 import type { ContainerChoices } from '../lab-options.js';
-import { byScript } from '../process/package-files.js';
+import { chooseAdvice } from '../process/package-files.js';
 import type { Docker } from './connect.js';
 
 /** The programs for which a lab can need an image. */
@@ -88,7 +88,7 @@ async function chooseImage<R extends Role>(
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ImageMissing(
-      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${byScript('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
+      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${chooseAdvice('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
       { cause },
     );
   }

@@ -3,7 +3,7 @@ import type { Docker } from './connect.js';
 const LAST_LINES = 20;
 
 /** Reads the exit reason and last log lines of a container that failed before its log was followed. Returns undefined if it is gone. */
-export async function lastWords(docker: Docker, id: string): Promise<{ readonly ended?: string; readonly lines: string } | undefined> {
+export async function readExitInfo(docker: Docker, id: string): Promise<{ readonly ended?: string; readonly lines: string } | undefined> {
   try {
     const container = docker.getContainer(id);
     const [{ State }, log] = await Promise.all([container.inspect(), container.logs({ stdout: true, stderr: true, tail: LAST_LINES })]);

@@ -17,7 +17,7 @@ export async function markFolder(folder: string): Promise<void> {
 }
 
 /** Removes the containers and networks of a lab that this process started. */
-export async function removeOwn(docker: Docker, folder: string): Promise<void> {
+export async function removeLabContainers(docker: Docker, folder: string): Promise<void> {
   await removeLabelled(docker, folder);
   await rm(markerPath(folder), { force: true });
 }

@@ -3,20 +3,24 @@ import { queryAsRoot } from '../stores/mysql-root.js';
 import { storeSettings } from './settings.js';
 import { type StoreContainer, startStore } from './store-container.js';
 import { DATABASE_PORT } from './store-ports.js';
-import type { Ground, Part } from './surroundings.js';
+import type { ContainerComponent, ContainerContext } from './surroundings.js';
 
 /** The public MySQL image initialises its data folder on the first start, which is slow. */
 const READY_TIMEOUT_MS = 90_000;
 
 /** Starts MySQL or MariaDB in a container. The root account accepts the given password from any address in the lab. */
-export async function startMysqlContainer(context: Ground, part: Part, password: string): Promise<Mariadb & StoreContainer> {
+export async function startMysqlContainer(
+  context: ContainerContext,
+  part: ContainerComponent,
+  password: string,
+): Promise<Mariadb & StoreContainer> {
   const env = { MYSQL_ROOT_PASSWORD: password, MARIADB_ROOT_PASSWORD: password };
   const store = await startStore(context, part, {
     port: DATABASE_PORT,
     command: storeSettings(part.image.role),
     env,
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: (endpoint) => queryAsRoot(part.name, () => ({ ...endpoint, password })).answers(),
+    ready: (endpoint) => queryAsRoot(part.name, () => ({ ...endpoint, password })).ping(),
   });
   const { root, script } = queryAsRoot(part.name, () => ({ ...store.endpoint, password }));
   return { ...store, root, script };

@@ -3,12 +3,12 @@ import { sendRedis } from '../stores/redis-commands.js';
 import { storeSettings } from './settings.js';
 import { type StoreContainer, startStore } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
-import type { Ground, Part } from './surroundings.js';
+import type { ContainerComponent, ContainerContext } from './surroundings.js';
 
 const READY_TIMEOUT_MS = 30_000;
 
 /** Starts Redis or Valkey in a container, without persistence. */
-export async function startRedisContainer(context: Ground, part: Part): Promise<RedisServer & StoreContainer> {
+export async function startRedisContainer(context: ContainerContext, part: ContainerComponent): Promise<RedisServer & StoreContainer> {
   const store = await startStore(context, part, {
     port: REDIS_PORT,
     command: storeSettings(part.image.role),

@@ -3,7 +3,7 @@ import type { Endpoint } from '../net/endpoint.js';
 import { startWire } from '../net/wire.js';
 import { type ContainerPlan, type LabContainer, startContainer } from './container.js';
 import type { LabNetwork } from './networks.js';
-import type { Ground, Part } from './surroundings.js';
+import type { ContainerComponent, ContainerContext } from './surroundings.js';
 
 /** A store (MySQL or Redis) in a container. Clients reach it through a TCP proxy whose address stays the same across restarts. */
 export interface StoreContainer {
@@ -31,7 +31,7 @@ export interface StorePlan extends Pick<ContainerPlan, 'command' | 'env' | 'tmpf
 }
 
 /** Starts a store that clients can reach on loopback, and nodes through their own networks. */
-export async function startStore(context: Ground, part: Part, plan: StorePlan): Promise<StoreContainer> {
+export async function startStore(context: ContainerContext, part: ContainerComponent, plan: StorePlan): Promise<StoreContainer> {
   const { port, ready, ...rest } = plan;
   const container = await startContainer(context.warden.dir, {
     ...rest,

@@ -11,11 +11,11 @@ import { hostsOf } from '../upstreams/upstream-hosts.js';
 import { createDockerNode, type DockerNode, homeOf, NODE_PORT } from './docker-node.js';
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
-import type { Ground } from './surroundings.js';
+import type { ContainerContext } from './surroundings.js';
 
 /** The components that all nodes of a lab in containers share. */
 export interface DockerShared {
-  readonly context: Ground;
+  readonly context: ContainerContext;
   readonly plan: LabPlan;
   readonly image: string;
   readonly mysql: StoreContainer;
@@ -30,7 +30,7 @@ const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
  * Creates a container node with its TCP proxies ("wires") and its outbound HTTP proxy. The proxies run in this process. Those to the
  * stores connect from the host's address in the node's private network, so the stores can identify each node by that address.
  */
-export async function surroundDockerNode(spec: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
+export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;
   const listen = network.gateway;
   const startStoreWire = async (name: string, store: StoreContainer) => {

@@ -3,14 +3,14 @@ import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';
 
 /** The shared resources that are needed to start any container of a lab. */
-export interface Ground {
+export interface ContainerContext {
   readonly warden: Warden;
   /** The network of the stores, the balancer and its nodes. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
 }
 
 /** A component of the lab that runs from one image. */
-export interface Part {
+export interface ContainerComponent {
   /** The component's name in the lab, such as `mysql`. */
   readonly name: string;
   readonly image: ChosenImage;

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
 
 /** A task that the lab repeats in the background. */
-export interface Repeated {
+export interface BackgroundTask {
   stop(): Promise<void>;
 }
 
 /** Repeats `work`, pausing `pauseMs` after each attempt, until the task or the lab is stopped. Failed attempts are ignored. */
-export function againAndAgain(lab: Lab, pauseMs: number, work: () => Promise<unknown>): Repeated {
+export function repeatInBackground(lab: Lab, pauseMs: number, work: () => Promise<unknown>): BackgroundTask {
   const controller = new AbortController();
   const { signal } = controller;
   lab.internals.warden.onRelease(() => controller.abort());

@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { cutMysql, forgetFile, restoreMysql } from './fell-back.js';
-import { servesFromFile } from './observe/on-sqlite.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './fell-back.js';
+import { proveUsesSqlite } from './observe/on-sqlite.js';
 
 /**
  * Fault: MySQL was unreachable while the nodes started, so each fell back to a local SQLite file. Comparing nodes does not reveal this,
@@ -19,16 +19,16 @@ export const allNodesFellBack = defineFault({
     return undefined;
   },
   started: ({ lab }) => restoreMysql(lab.nodes),
-  undo: ({ lab }) => forgetFile(lab.nodes),
+  undo: ({ lab }) => stopAndDeleteSqlite(lab.nodes),
   async prove({ lab }) {
     const seen: string[] = [];
     let inForce = true;
     for (const node of lab.nodes) {
-      const proof = await servesFromFile(lab, node);
+      const proof = await proveUsesSqlite(lab, node);
       seen.push(proof.seen);
       inForce &&= proof.inForce;
     }
     return { inForce, seen: seen.join('; ') };
   },
-  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.everything),
+  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.everything),
 });

@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { type Hop, wholeOf } from '../net/hop.js';
+import { bufferRequest, type Hop } from '../net/hop.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect } from './expect.js';
@@ -9,7 +9,7 @@ const HEADER = 'access-control-allow-origin';
 /** Adds the header to responses to cross-origin requests. Like nginx's `add_header`, it keeps the node's header too. */
 const addCorsHeader: Hop = (request, response, sendOn) => {
   if (request.headers.origin === undefined) return false;
-  wholeOf(request)
+  bufferRequest(request)
     .then(sendOn)
     .then((reply) => pipeline(reply, response.writeHead(reply.statusCode ?? 502, [...reply.rawHeaders, HEADER, '*'])))
     .catch((error: Error) => response.destroy(error));

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect } from './expect.js';
-import { piecesOfStream } from './observe/stream.js';
+import { countStreamChunks } from './observe/stream.js';
 
 /** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
 const SAMPLE_STREAMS = 3;
@@ -25,8 +25,8 @@ export const balancerBuffersStreams = defineFault({
     const directChunks: number[] = [];
     const balancerChunks: number[] = [];
     for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
-      balancerChunks.push(await piecesOfStream(lab, lab.balancer.url));
-      directChunks.push(await piecesOfStream(lab, lab.nodes[0]?.url ?? ''));
+      balancerChunks.push(await countStreamChunks(lab, lab.balancer.url));
+      directChunks.push(await countStreamChunks(lab, lab.nodes[0]?.url ?? ''));
     }
     const maxDirectChunks = Math.max(...directChunks);
     return {

@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect } from './expect.js';
-import { isWholeStream } from './observe/stream.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
+import { isStreamComplete } from './observe/stream.js';
 
 /**
  * Fault: the balancer truncates streams, as a time or size limit would. The lab puts a proxy (`edge`) in front of its balancer that ends
@@ -13,15 +13,15 @@ export const balancerCutsStreams = defineFault({
   released: true,
   at: 'none',
   ranges: { bytes: [100, 500] },
-  starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'cut', afterBytes: Math.round(drawn('bytes')) }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'cut', afterBytes: Math.round(drawn('bytes')) }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab }, edge) {
-    const isCompleteWithProxy = await isWholeStream(lab, edge?.url ?? lab.balancer.url);
-    const isCompleteWithoutProxy = await isWholeStream(lab, lab.balancer.url);
+    const isCompleteWithProxy = await isStreamComplete(lab, edge?.url ?? lab.balancer.url);
+    const isCompleteWithoutProxy = await isStreamComplete(lab, lab.balancer.url);
     return {
       inForce: !isCompleteWithProxy && isCompleteWithoutProxy,
       seen: `a stream is ${isCompleteWithProxy ? 'complete' : 'truncated'}, and ${isCompleteWithoutProxy ? 'complete' : 'truncated'} without that proxy`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,14 +1,14 @@
 import type { Lab } from '../lab.js';
-import { tokenDoor } from '../ready.js';
+import { tokenCheckPath } from '../ready.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const HEADER = 'Authorization';
 
 /** Returns the status that a valid global token gets on a path that requires authentication. */
 async function statusWithValidToken(lab: Lab, url: string): Promise<number> {
-  return (await send(`${url}${tokenDoor(lab)}`, { token: lab.internals.secrets.own })).status;
+  return (await send(`${url}${tokenCheckPath(lab)}`, { token: lab.internals.secrets.own })).status;
 }
 
 /**
@@ -36,5 +36,5 @@ export const balancerDropsAuthorization = defineFault({
       seen: `a valid token gets ${directStatuses.join(', ')} directly, ${balancerStatuses.join(', ')} through the balancer`,
     };
   },
-  expect: () => expected(symptoms.tokenWorksHereNotThere, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.tokenWorksHereNotThere, 'balancer', 'infrastructure', suspect.balancer),
 });

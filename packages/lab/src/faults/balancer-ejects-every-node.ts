@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { throughBalancer } from './observe/through-balancer.js';
+import { expectedFinding, suspect } from './expect.js';
+import { sampleBalancerStatuses } from './observe/through-balancer.js';
 
 /**
  * Fault: the balancer's health check sends no token (`option httpchk GET /health`), gets 401, and marks every node as down. Under the
@@ -22,12 +22,12 @@ export const balancerEjectsEveryNode = defineFault({
   },
   async prove({ lab }) {
     const directStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}/`)).status));
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status === 503).length;
     return {
       inForce: directStatuses.every((status) => status === 200) && failed === statuses.length,
       seen: `nodes return ${directStatuses.join(', ')} directly; ${failed} of ${statuses.length} requests through the balancer get 503`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

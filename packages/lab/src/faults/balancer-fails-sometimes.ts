@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** If 10% of requests fail, the chance that all of these succeed is 1 in 40,000. */
 const REQUESTS = 100;
@@ -22,8 +22,8 @@ export const balancerFailsSometimes = defineFault({
   released: true,
   at: 'none',
   ranges: { share: [0.12, 0.6] },
-  starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'fail', share: drawn('share') }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'fail', share: drawn('share') }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab }, edge) {
     const failures = await countBadGateways(edge?.url ?? lab.balancer.url);
     const failuresWithoutProxy = await countBadGateways(lab.balancer.url);
@@ -32,5 +32,5 @@ export const balancerFailsSometimes = defineFault({
       seen: `${failures} of ${REQUESTS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

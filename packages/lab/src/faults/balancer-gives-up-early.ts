@@ -1,8 +1,8 @@
 import type { Edge } from '../net/edge.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, usualProvider } from './observe/chat.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defaultLabProvider, sendUniqueChat } from './observe/chat.js';
 
 /** The provider's response time: above the whole range of `limitMs`, and far below the latency limits of the routes. */
 const COMPLETION_MS = 900;
@@ -17,21 +17,21 @@ export const balancerGivesUpEarly = defineFault<Edge>({
   released: true,
   at: 'none',
   ranges: { limitMs: [150, 700] },
-  starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'give-up', afterMs: drawn('limitMs') }),
+  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'give-up', afterMs: drawn('limitMs') }),
   async started({ lab }) {
-    await lab.upstreams.behave(usualProvider(lab).id, { kind: 'slow', ms: COMPLETION_MS });
+    await lab.upstreams.behave(defaultLabProvider(lab).id, { kind: 'slow', ms: COMPLETION_MS });
   },
   async undo({ lab }, edge) {
-    await lab.upstreams.behave(usualProvider(lab).id, { kind: 'answer' });
-    await takeFromBalancer(lab, edge);
+    await lab.upstreams.behave(defaultLabProvider(lab).id, { kind: 'answer' });
+    await removeBalancerProxy(lab, edge);
   },
   async prove({ lab }, edge) {
-    const withProxy = await chatOn(lab, { url: edge?.url ?? lab.balancer.url });
-    const withoutProxy = await chatOn(lab, lab.balancer);
+    const withProxy = await sendUniqueChat(lab, { url: edge?.url ?? lab.balancer.url });
+    const withoutProxy = await sendUniqueChat(lab, lab.balancer);
     return {
       inForce: withProxy.status === 504 && withoutProxy.status === 200,
-      seen: `a chat over ${usualProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
+      seen: `a chat over ${defaultLabProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 
 const TIMEOUT_MS = 1000;
@@ -25,5 +25,5 @@ export const balancerHangs = defineFault({
       seen: `through the balancer GET / gets ${balancerReply?.status ?? 'no response'}, directly ${directReplies.map((reply) => reply?.status ?? 'none').join(', ')}`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,8 +1,8 @@
 import { holdPort, type PortHold } from 'fake-aisbf/net';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
-import { throughBalancer } from './observe/through-balancer.js';
+import { sampleBalancerStatuses } from './observe/through-balancer.js';
 
 const KEY = 'balancer-keeps-dead-node';
 
@@ -30,12 +30,12 @@ export const balancerKeepsDeadNode = defineFault<PortHold>({
   async prove({ lab }, closedPort) {
     if (closedPort === undefined) return { inForce: false, seen: 'no such upstream was added' };
     const isOpen = await listens({ host: '127.0.0.1', port: closedPort.port });
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
       inForce: !isOpen && failed > 0,
       seen: `port ${closedPort.port} is ${isOpen ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,7 +1,7 @@
-import { keepingHop } from '../net/keeping-hop.js';
+import { cachingHop } from '../net/keeping-hop.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** Exceeds the whole range of `afterUses`, so that the response is certain to be cached. */
 const WARM_UP_READS = 6;
@@ -19,7 +19,7 @@ export const balancerKeepsResponses = defineFault({
   at: 'none',
   ranges: { afterUses: [1, 4], forSeconds: [2, 60] },
   async started({ lab, drawn }) {
-    lab.balancer.interpose(keepingHop({ afterUses: Math.round(drawn('afterUses')), forMs: 1000 * drawn('forSeconds') }));
+    lab.balancer.interpose(cachingHop({ afterUses: Math.round(drawn('afterUses')), forMs: 1000 * drawn('forSeconds') }));
   },
   async undo({ lab }) {
     lab.balancer.interpose(undefined);
@@ -35,5 +35,5 @@ export const balancerKeepsResponses = defineFault({
       seen: `without a token a listing gets ${balancerStatus} through the balancer, after it was read with one, and ${directStatuses.join(', ')} directly`,
     };
   },
-  expect: () => expected(symptoms.staleCache, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.staleCache, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** The size of the proxy's connection pool, which it uses round-robin. */
 const CONNECTIONS = 3;
@@ -31,8 +31,8 @@ export const balancerKeepsStaleConnections = defineFault({
   released: true,
   at: 'none',
   ranges: { idleMs: [100, 600] },
-  starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'stale', connections: CONNECTIONS, afterMs: drawn('idleMs') }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'stale', connections: CONNECTIONS, afterMs: drawn('idleMs') }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab, drawn }, edge) {
     const url = edge?.url ?? lab.balancer.url;
     await refreshConnections(url);
@@ -44,5 +44,5 @@ export const balancerKeepsStaleConnections = defineFault({
       seen: `after a pause ${failures} of ${CONNECTIONS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,7 +1,7 @@
 import { MAX_BODY_BYTES } from '../files/cluster-document.js';
 import type { Hop } from '../net/hop.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
 /** Returns a balancer handler that rejects larger bodies with nginx's 413 page, before they reach a node. */
@@ -42,5 +42,5 @@ export const balancerLimitsRequestSize = defineFault({
       seen: `a request of ${bytes} bytes gets ${balancerStatus} through the balancer, ${directStatuses.join(', ')} directly`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

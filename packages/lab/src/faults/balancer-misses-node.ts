@@ -2,7 +2,7 @@ import { nodeOf } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
-import { throughBalancer } from './observe/through-balancer.js';
+import { sampleBalancerStatuses } from './observe/through-balancer.js';
 
 const keyOf = (target: string): string => `balancer-misses-node:${target}`;
 
@@ -28,7 +28,7 @@ export const balancerMissesNode = defineFault({
     const node = lab.node(target);
     // If the balancer still used this node, some requests would fail while the link is cut.
     await node.wires.balancer.refuse();
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     await node.wires.balancer.revert();
     const failed = statuses.filter((status) => status >= 500).length;
     const isListening = await listens(node.own);

@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** The proof sends this many concurrent requests, which exceeds the whole range of `burst`. */
 const REQUESTS = 24;
@@ -20,8 +20,8 @@ export const balancerRateLimits = defineFault({
   at: 'none',
   ranges: { burst: [2, 8], perSecond: [0.5, 4] },
   starting: ({ lab, drawn }) =>
-    putBeforeBalancer(lab, { kind: 'limit', burst: Math.round(drawn('burst')), perSecond: drawn('perSecond'), status: 429 }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+    addBalancerProxy(lab, { kind: 'limit', burst: Math.round(drawn('burst')), perSecond: drawn('perSecond'), status: 429 }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab }, edge) {
     const rejectedWithProxy = (await sendBurst(edge?.url ?? lab.balancer.url)).filter((status) => status === 429).length;
     const rejectedWithoutProxy = (await sendBurst(lab.balancer.url)).filter((status) => status === 429).length;
@@ -30,5 +30,5 @@ export const balancerRateLimits = defineFault({
       seen: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
     };
   },
-  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'harness', suspect.balancer),
+  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'harness', suspect.balancer),
 });

@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
 
 /**
  * Fault: the balancer requires a login of its own, which no client has. The lab puts a proxy (`edge`) in front of its balancer that
@@ -12,8 +12,8 @@ export const balancerRejectsEveryone = defineFault({
   title: 'the balancer demands a login that no client has',
   released: true,
   at: 'none',
-  starting: ({ lab }) => putBeforeBalancer(lab, { kind: 'reject', status: 401 }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+  starting: ({ lab }) => addBalancerProxy(lab, { kind: 'reject', status: 401 }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab }, edge) {
     const statusWithoutProxy = (await send(`${lab.balancer.url}/`)).status;
     const statusWithProxy = edge === undefined ? statusWithoutProxy : (await send(`${edge.url}/`)).status;
@@ -22,5 +22,5 @@ export const balancerRejectsEveryone = defineFault({
       seen: `GET / gets ${statusWithProxy} at the entry, and ${statusWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -5,7 +5,7 @@ import { repeatingHop } from '../net/repeating-hop.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 
 /** Returns a user who owns a provider (`own`) and is not the dedicated test user (`harness`). The proof counts calls to that provider. */
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
@@ -62,5 +62,5 @@ export const balancerRepeatsChats = defineFault({
       seen: `one chat calls its provider ${directCalls} times directly, and ${balancerCalls} times through the balancer`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

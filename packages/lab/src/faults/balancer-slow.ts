@@ -1,8 +1,8 @@
 import type { Edge } from '../net/edge.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect } from './expect.js';
-import { rootMs } from './observe/reply.js';
+import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
+import { measureRootLatencyMs } from './observe/reply.js';
 
 /**
  * Fault: the balancer delays every request, as if its queue were full. The lab injects it with a proxy (`edge`) in front of its balancer.
@@ -15,15 +15,15 @@ export const balancerSlow = defineFault<Edge>({
   waits: true,
   at: 'none',
   ranges: { delayMs: [1100, 4400] },
-  starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'delay', ms: drawn('delayMs') }),
-  undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
+  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'delay', ms: drawn('delayMs') }),
+  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
   async prove({ lab, drawn }, edge) {
-    const msWithoutProxy = await rootMs(lab.balancer.url);
-    const msWithProxy = await rootMs(edge?.url ?? lab.balancer.url);
+    const msWithoutProxy = await measureRootLatencyMs(lab.balancer.url);
+    const msWithProxy = await measureRootLatencyMs(edge?.url ?? lab.balancer.url);
     return {
       inForce: msWithProxy - msWithoutProxy >= 0.9 * drawn('delayMs'),
       seen: `GET / takes ${msWithProxy} ms, and ${msWithoutProxy} ms without that proxy`,
     };
   },
-  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -11,7 +11,7 @@ import { startTlsFront, type TlsFront } from '../net/tls-front.js';
 const HEALTHY_CERTIFICATE_DAYS = 60;
 
 /** A proxy (`front`) that terminates TLS for one node. */
-export interface Fronted {
+export interface NodeTlsProxy {
   /** The node's id in the lab. */
   readonly node: string;
   /** The node's id in the cluster file. */
@@ -21,7 +21,7 @@ export interface Fronted {
   readonly front: TlsFront;
 }
 
-async function startNodeTlsProxy(node: LabNode, authority: Authority, ca: string, daysLeft: number): Promise<Fronted> {
+async function startNodeTlsProxy(node: LabNode, authority: Authority, ca: string, daysLeft: number): Promise<NodeTlsProxy> {
   const { id, name } = node.spec;
   const { hostname, port } = new URL(node.url);
   const front = await startTlsFront({ host: hostname, port: Number(port) }, authority.issue(name, daysLeft));
@@ -33,7 +33,7 @@ const keyOf = (target: string): string => `behind-tls:${target}`;
 const isPlainHttp = (url: string): boolean => url.startsWith('http:');
 
 /** Points the cluster file at the TLS proxies. A node that already uses TLS keeps its URL, unless it is the fault's target. */
-function withTlsUrls(document: ClusterDocument, fronts: readonly Fronted[], target: string): ClusterDocument {
+function withTlsUrls(document: ClusterDocument, fronts: readonly NodeTlsProxy[], target: string): ClusterDocument {
   return {
     ...document,
     nodes: document.nodes.map((node) => {
@@ -48,7 +48,7 @@ function withTlsUrls(document: ClusterDocument, fronts: readonly Fronted[], targ
  * Puts a TLS proxy in front of every node, for the certificate faults. The certificate of `target` expires in `daysLeft` days, which may
  * be negative.
  */
-export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly Fronted[]> {
+export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly NodeTlsProxy[]> {
   const authority = makeAuthority();
   const ca = join(lab.internals.warden.dir, `authority-${target}.pem`);
   await writeFile(ca, authority.cert);
@@ -60,7 +60,7 @@ export async function putBehindTls(lab: Lab, target: string, daysLeft: number): 
 }
 
 /** Reverts `putBehindTls`. */
-export function takeFromTls(lab: Lab, target: string, fronts: readonly Fronted[]): void {
+export function removeTlsProxies(lab: Lab, target: string, fronts: readonly NodeTlsProxy[]): void {
   lab.internals.cluster.drop(keyOf(target));
   for (const { front } of fronts) front.close();
 }

@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { forgetKeys } from './forget-keys.js';
-import { inWords, keysWrittenBy } from './observe/response-keys.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { deleteRedisKeys } from './forget-keys.js';
+import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
 import { withResponsePrefix } from './setup-edits.js';
 
 /** AISBF uses this prefix if `response_cache.redis_key_prefix` is not set. */
@@ -18,16 +18,16 @@ export const defaultResponsePrefix = defineFault({
   at: 'none',
   nodes: (spec) => spec.nodes.map(({ id }) => id),
   setup: (setup) => withResponsePrefix(setup, DEFAULT_PREFIX),
-  undo: ({ lab }) => forgetKeys(lab, DEFAULT_PREFIX),
+  undo: ({ lab }) => deleteRedisKeys(lab, DEFAULT_PREFIX),
   async prove({ lab }) {
     const written: string[] = [];
     let inForce = true;
     for (const node of lab.nodes) {
       const keys = await keysWrittenBy(lab, node);
-      written.push(`${node.spec.id} writes ${inWords(keys)}`);
+      written.push(`${node.spec.id} writes ${formatKeyList(keys)}`);
       inForce &&= keys.length > 0 && keys.every((key) => key.startsWith(DEFAULT_PREFIX));
     }
     return { inForce, seen: written.join('; ') };
   },
-  expect: () => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.setting('response_cache.redis_key_prefix')),
+  expect: () => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.setting('response_cache.redis_key_prefix')),
 });

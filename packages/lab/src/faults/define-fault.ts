@@ -3,7 +3,7 @@ import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab, Proof, TargetedFault } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
-import { type Drawn, drawnFrom, drawnValue, type Ranges } from './ranges.js';
+import { type Drawn, drawFromRanges, drawnValue, type Ranges } from './ranges.js';
 
 /** The kind of component that a fault is injected into. */
 export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
@@ -110,13 +110,14 @@ const DEFAULT_TARGETS: readonly string[] = ['alice', 'chat-default', 'alpha', 's
 const joinTarget = (node: string, provider: string): string => `${node}/${provider}`;
 
 /** Splits a target of the form `NODE/PROVIDER`. */
-export function targetsIn(pair: string): { readonly node: string; readonly provider: string } {
+export function splitNodeProviderTarget(pair: string): { readonly node: string; readonly provider: string } {
   const [node = '', provider = ''] = pair.split('/');
   return { node, provider };
 }
 
 /** Returns whether `ids` contains the fault's id, or the id of the fault that it is `like`. */
-export const isAmong = ({ id, like }: Fault, ids: readonly string[]): boolean => ids.some((listed) => listed === id || listed === like);
+export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
+  ids.some((listed) => listed === id || listed === like);
 
 /** Defines a fault of your own, which `lab.inject` takes in place of an id. */
 export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
@@ -136,12 +137,12 @@ export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
       const possible = targets(spec);
       if (record.at === 'node') return possible.at(-1);
       if (record.at === 'node/provider')
-        return possible.findLast((target) => DEFAULT_TARGETS.includes(targetsIn(target).provider)) ?? possible.at(-1);
+        return possible.findLast((target) => DEFAULT_TARGETS.includes(splitNodeProviderTarget(target).provider)) ?? possible.at(-1);
       return possible.find((target) => DEFAULT_TARGETS.includes(target)) ?? possible[0];
     },
     expect: (spec, target) => record.expect(spec, target),
     on(lab, target, random) {
-      const drawn = drawnFrom(record.ranges ?? {}, random);
+      const drawn = drawFromRanges(record.ranges ?? {}, random);
       return bindFault(record, { lab, place: target, drawn: (name) => drawnValue(drawn, name) }, drawn);
     },
   };

@@ -19,19 +19,19 @@ async function startLabEdge(lab: Lab, upstream: Endpoint, behaviour: EdgeBehavio
 const KEY = 'edge-before-balancer';
 
 /** Starts a proxy in front of the balancer and makes it the cluster file's entry, so that clients take it for the balancer. */
-export async function putBeforeBalancer(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
+export async function addBalancerProxy(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
   const edge = await startLabEdge(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
   lab.internals.cluster.put(KEY, (document) => ({ ...document, entry: { ...document.entry, url: edge.url } }));
   return edge;
 }
 
-export async function takeFromBalancer(lab: Lab, edge: Edge | undefined): Promise<void> {
+export async function removeBalancerProxy(lab: Lab, edge: Edge | undefined): Promise<void> {
   lab.internals.cluster.drop(KEY);
   await edge?.close();
 }
 
 /** Starts a proxy in front of a node's own port, and points the links (`wires`) from clients and from the balancer at it. */
-export async function putBeforeNode(lab: Lab, target: string, behaviour: EdgeBehaviour): Promise<Edge> {
+export async function addNodeProxy(lab: Lab, target: string, behaviour: EdgeBehaviour): Promise<Edge> {
   const { own, wires } = lab.node(target);
   const edge = await startLabEdge(lab, own, behaviour);
   wires.client.retarget(edge.endpoint);
@@ -39,7 +39,7 @@ export async function putBeforeNode(lab: Lab, target: string, behaviour: EdgeBeh
   return edge;
 }
 
-export async function takeFromNode(lab: Lab, target: string, edge: Edge | undefined): Promise<void> {
+export async function removeNodeProxy(lab: Lab, target: string, edge: Edge | undefined): Promise<void> {
   const { own, wires } = lab.node(target);
   wires.client.retarget(own);
   wires.balancer.retarget(own);
@@ -55,13 +55,13 @@ export interface Edges {
 const nodeIds = (lab: Lab): readonly string[] => lab.nodes.map(({ spec }) => spec.id);
 
 /** Starts a proxy in front of the balancer and of every node. */
-export async function putBeforeAll(lab: Lab, behaviour: EdgeBehaviour): Promise<Edges> {
-  const balancer = await putBeforeBalancer(lab, behaviour);
-  const edges = await Promise.all(nodeIds(lab).map(async (id) => [id, await putBeforeNode(lab, id, behaviour)] as const));
+export async function addProxiesEverywhere(lab: Lab, behaviour: EdgeBehaviour): Promise<Edges> {
+  const balancer = await addBalancerProxy(lab, behaviour);
+  const edges = await Promise.all(nodeIds(lab).map(async (id) => [id, await addNodeProxy(lab, id, behaviour)] as const));
   return { balancer, nodes: new Map(edges) };
 }
 
-export async function takeFromAll(lab: Lab, edges: Edges | undefined): Promise<void> {
-  await takeFromBalancer(lab, edges?.balancer);
-  await Promise.all(nodeIds(lab).map((id) => takeFromNode(lab, id, edges?.nodes.get(id))));
+export async function removeProxiesEverywhere(lab: Lab, edges: Edges | undefined): Promise<void> {
+  await removeBalancerProxy(lab, edges?.balancer);
+  await Promise.all(nodeIds(lab).map((id) => removeNodeProxy(lab, id, edges?.nodes.get(id))));
 }

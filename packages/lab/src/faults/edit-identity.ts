@@ -15,7 +15,7 @@ export function editIdentity(
 }
 
 /** Returns the cluster file's entry for the identity with that name. */
-export function declared(document: ClusterDocument, name: string): ClusterIdentity {
+export function findDeclaredIdentity(document: ClusterDocument, name: string): ClusterIdentity {
   const found = document.identities.find((identity): identity is ClusterIdentity => identity.kind !== 'dashboard' && identity.id === name);
   if (found === undefined) throw new Error(`Failed to find the identity ${name} in the lab's cluster file. Please report this.`);
   return found;

@@ -30,7 +30,7 @@ export const suspect = {
  * @param layer the layer of the cluster that is at fault, e.g. `database`
  * @param fix the kind of fix that is needed, e.g. `credentials`
  */
-export function expected(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
+export function expectedFinding(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
   return { symptom, layer, culprits, fix, exitCode: 1 };
 }
 

@@ -1,5 +1,5 @@
 import type { LabNode } from '../lab-parts.js';
-import { removeFile } from './observe/on-sqlite.js';
+import { deleteSqliteFile } from './observe/on-sqlite.js';
 
 /** Blocks the nodes' connections to MySQL. A node that starts now falls back to SQLite and stays there until it is restarted. */
 export async function cutMysql(nodes: readonly LabNode[]): Promise<void> {
@@ -12,11 +12,11 @@ export async function restoreMysql(nodes: readonly LabNode[]): Promise<void> {
 }
 
 /** Stops the nodes and deletes their SQLite files, so that their next start is clean. */
-export async function forgetFile(nodes: readonly LabNode[]): Promise<void> {
+export async function stopAndDeleteSqlite(nodes: readonly LabNode[]): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
       await node.stop();
-      await removeFile(node);
+      await deleteSqliteFile(node);
     }),
   );
 }

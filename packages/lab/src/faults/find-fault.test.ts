@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LabUsageError } from '../errors.js';
-import { disguise } from '../spec/disguise.js';
+import { randomizeNames } from '../spec/disguise.js';
 import { labSpec } from '../spec/lab-spec.js';
 import { findFault } from './find-fault.js';
 import { allFaults, faultTargets } from './registry.js';
@@ -48,7 +48,7 @@ describe('the catalogue', () => {
   });
 
   it('expects suspects under their random names if the lab uses random names', () => {
-    const renamedSpec = disguise(spec, 5);
+    const renamedSpec = randomizeNames(spec, 5);
     for (const fault of allFaults.filter(({ at }) => ['node', 'user', 'identity', 'route'].includes(at))) {
       for (const { place: target } of faultTargets(fault, renamedSpec)) {
         const levels = fault.expect(renamedSpec, target ?? '').culprits.map(({ level }) => level);

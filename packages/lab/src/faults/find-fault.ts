@@ -51,7 +51,7 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
 }
 
 /** @throws LabUsageError if the fault works only on fake nodes and the lab has released ones */
-export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): void {
+export function assertFaultSupportsNodeKind({ id, released }: Fault, kind: NodeKindName): void {
   if (released || kind !== 'real') return;
   throw new LabUsageError(
     `Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it, or nodeKind: 'fake' in a test.`,
@@ -59,7 +59,7 @@ export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): voi
 }
 
 /** @throws LabUsageError if the fault needs the other engine */
-export function demandEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
+export function assertFaultSupportsEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
   if (requiredEngine === undefined || requiredEngine === engine) return;
   throw new LabUsageError(
     `Failed to inject ${id}: only the ${requiredEngine} engine can inject it. Please use --engine ${requiredEngine} for it, or engine: '${requiredEngine}' in a test.`,

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { type Edges, putBeforeAll, takeFromAll } from './edges.js';
-import { expected, suspect } from './expect.js';
+import { addProxiesEverywhere, type Edges, removeProxiesEverywhere } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
 
 /**
  * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
@@ -16,8 +16,8 @@ export const firewallBansClients = defineFault<Edges>({
   at: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
   ranges: { requests: [60, 240] },
-  standing: ({ lab, drawn }) => putBeforeAll(lab, { kind: 'ban', after: Math.round(drawn('requests')), sent: new Map() }),
-  undo: ({ lab }, edges) => takeFromAll(lab, edges),
+  standing: ({ lab, drawn }) => addProxiesEverywhere(lab, { kind: 'ban', after: Math.round(drawn('requests')), sent: new Map() }),
+  undo: ({ lab }, edges) => removeProxiesEverywhere(lab, edges),
   async prove({ lab, drawn }) {
     const headers = { 'user-agent': `lab-${randomUUID()}` };
     const [first] = lab.nodes;
@@ -35,5 +35,5 @@ export const firewallBansClients = defineFault<Edges>({
       seen: `one client gets ${served} responses to GET /, and another one ${isOtherClientServed ? 'is served after that' : 'is not served either'}`,
     };
   },
-  expect: () => expected(null, 'network', 'infrastructure', suspect.everything),
+  expect: () => expectedFinding(null, 'network', 'infrastructure', suspect.everything),
 });

@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { type Edges, putBeforeAll, takeFromAll } from './edges.js';
-import { expected, suspect } from './expect.js';
+import { addProxiesEverywhere, type Edges, removeProxiesEverywhere } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
 
 /**
  * Fault: a firewall in front of the whole cluster rejects this machine. The lab injects it with proxies (`edges`) that return 403. The
@@ -13,8 +13,8 @@ export const firewallRejectsEveryone = defineFault<Edges>({
   released: true,
   at: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
-  standing: ({ lab }) => putBeforeAll(lab, { kind: 'reject', status: 403 }),
-  undo: ({ lab }, edges) => takeFromAll(lab, edges),
+  standing: ({ lab }) => addProxiesEverywhere(lab, { kind: 'reject', status: 403 }),
+  undo: ({ lab }, edges) => removeProxiesEverywhere(lab, edges),
   async prove({ lab }) {
     const proxiedStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}/`)).status));
     const directStatuses = await Promise.all(lab.nodes.map(async ({ own }) => (await send(`http://${own.host}:${own.port}/`)).status));
@@ -23,5 +23,5 @@ export const firewallRejectsEveryone = defineFault<Edges>({
       seen: `GET / gets ${proxiedStatuses.join(', ')} on the clients' ports, and ${directStatuses.join(', ')} on the nodes' own`,
     };
   },
-  expect: () => expected(null, 'network', 'infrastructure', suspect.everything),
+  expect: () => expectedFinding(null, 'network', 'infrastructure', suspect.everything),
 });

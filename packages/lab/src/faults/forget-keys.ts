@@ -1,7 +1,7 @@
 import type { Lab } from '../lab.js';
 
 /** Deletes all Redis keys with that prefix. Keys left under a fault's prefix would make the lab unhealthy after the revert. */
-export async function forgetKeys({ redis }: Pick<Lab, 'redis'>, prefix: string): Promise<void> {
+export async function deleteRedisKeys({ redis }: Pick<Lab, 'redis'>, prefix: string): Promise<void> {
   const found = await redis.command('KEYS', `${prefix}*`);
   const keys = Array.isArray(found) ? found.map(String) : [];
   if (keys.length > 0) await redis.command('DEL', ...keys);
@@ -9,5 +9,5 @@ export async function forgetKeys({ redis }: Pick<Lab, 'redis'>, prefix: string):
 
 /** Deletes the cached responses of every environment, because they would hide a fault. */
 export async function clearResponseCaches(lab: Lab): Promise<void> {
-  for (const { responsePrefix } of Object.values(lab.spec.environments)) await forgetKeys(lab, responsePrefix);
+  for (const { responsePrefix } of Object.values(lab.spec.environments)) await deleteRedisKeys(lab, responsePrefix);
 }

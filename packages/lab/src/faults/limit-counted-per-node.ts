@@ -5,8 +5,8 @@ import type { NodeSetup } from '../files/node-files.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { fileOf } from './observe/files.js';
+import { expectedFinding, suspect } from './expect.js';
+import { readNodeFile } from './observe/files.js';
 
 const KEY = 'limit-counted-per-node';
 /** The rate limit. It is high enough that no other client of the lab reaches it. */
@@ -72,7 +72,7 @@ export const limitCountedPerNode = defineFault<Tokens>({
     await lab.mysql.root(`DELETE FROM ${usersTable(lab)} WHERE username IN (?, ?)`, [DECLARED_USER, PROOF_USER]);
   },
   async prove({ lab }, tokens) {
-    const files = await Promise.all(lab.nodes.map((node) => fileOf(node, 'aisbf.json')));
+    const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
     const limitingNodes = files.filter((file) => file.includes(`"requests_per_minute": ${REQUESTS_PER_MINUTE}`)).length;
     const [first, second] = lab.nodes;
     if (tokens === undefined || first === undefined || second === undefined)
@@ -92,5 +92,5 @@ export const limitCountedPerNode = defineFault<Tokens>({
       seen: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute; the first ${isRejected ? 'rejected' : 'did not reject'} a client within ${sent} requests, the second then returned ${secondNodeStatus}`,
     };
   },
-  expect: () => expected(null, 'node', 'infrastructure', suspect.setting('client_rate_limiting')),
+  expect: () => expectedFinding(null, 'node', 'infrastructure', suspect.setting('client_rate_limiting')),
 });

@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** Returns a column that the checker reads under the lab's contract, with its current name and its name before the migration. */
 function migratedColumn({ contract, spec }: Lab): {
@@ -38,5 +38,5 @@ export const migrationBehind = defineFault({
     const rows = await lab.mysql.root(`SHOW COLUMNS FROM ${schema}.${table} LIKE '${now}'`);
     return { inForce: rows.length === 0, seen: `${table} ${rows.length === 0 ? 'lacks' : 'has'} the column ${now}` };
   },
-  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
 });

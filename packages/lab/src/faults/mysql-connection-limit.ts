@@ -1,15 +1,15 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { againAndAgain, type Repeated } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { type HeldSessions, heldSessions, refusalOf } from './mysql-sessions.js';
+import { expectedFinding, suspect } from './expect.js';
+import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
 
 interface FaultState {
   readonly sessions: HeldSessions;
   /** The value of `max_connections` before the fault. */
   readonly before: number;
-  readonly refilling: Repeated;
+  readonly refilling: BackgroundTask;
 }
 
 const readMaxConnections = async ({ mysql }: Lab): Promise<number> =>
@@ -44,11 +44,11 @@ export const mysqlConnectionLimit = defineFault<FaultState>({
   // MariaDB accepts no limit below 10.
   ranges: { connections: [10, 80] },
   async standing({ lab, drawn }) {
-    const [sessions, before] = [heldSessions(lab), await readMaxConnections(lab)];
+    const [sessions, before] = [createHeldSessions(lab), await readMaxConnections(lab)];
     await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(drawn('connections'))}`);
     await occupyAllConnections(sessions);
     // A node may close an idle connection later, and the free slot would end the fault.
-    return { sessions, before, refilling: againAndAgain(lab, REFILL_INTERVAL_MS, () => occupyAllConnections(sessions)) };
+    return { sessions, before, refilling: repeatInBackground(lab, REFILL_INTERVAL_MS, () => occupyAllConnections(sessions)) };
   },
   async undo({ lab }, state) {
     await state?.refilling.stop();
@@ -56,8 +56,8 @@ export const mysqlConnectionLimit = defineFault<FaultState>({
     if (state !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${state.before}`);
   },
   async prove({ lab }) {
-    const refusal = await refusalOf(lab, 'production');
+    const refusal = await tryNodeLogin(lab, 'production');
     return { inForce: refusal?.includes('Too many connections') === true, seen: `one more connection: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

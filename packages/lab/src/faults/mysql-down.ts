@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
 
 /** Fault: the shared MySQL stops while the nodes run. The proof shows that its port is closed and that every node is still running. */
@@ -18,5 +18,5 @@ export const mysqlDown = defineFault({
       seen: `its port is ${isOpen ? 'open' : 'closed'}; ${runningNodes} nodes run`,
     };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

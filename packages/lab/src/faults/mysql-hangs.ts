@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { speaks } from './observe/speaks.js';
+import { expectedFinding, suspect } from './expect.js';
+import { sendsAnyData } from './observe/speaks.js';
 import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
@@ -19,11 +19,11 @@ export const mysqlHangs = defineFault({
   undo: async ({ lab }) => lab.mysql.thaw(),
   async prove({ lab }) {
     const isOpen = await listens(lab.mysql.endpoint);
-    const sendsGreeting = await speaks(lab.mysql.endpoint, TIMEOUT_MS);
+    const sendsGreeting = await sendsAnyData(lab.mysql.endpoint, TIMEOUT_MS);
     return {
       inForce: isOpen && !sendsGreeting,
       seen: `its port is ${isOpen ? 'open' : 'closed'}, and it ${sendsGreeting ? 'sends a greeting' : 'sends nothing'}`,
     };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

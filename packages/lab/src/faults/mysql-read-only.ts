@@ -1,11 +1,11 @@
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { heldSessions } from './mysql-sessions.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { createHeldSessions } from './mysql-sessions.js';
 
 /** Sends an UPDATE that matches no row, with the nodes' account. Returns the error message, or undefined if it succeeds. */
 async function tryUpdate(lab: Lab): Promise<string | undefined> {
-  const sessions = heldSessions(lab);
+  const sessions = createHeldSessions(lab);
   try {
     const connection = await sessions.open('production');
     await connection.query('UPDATE user_api_tokens SET last_used = NULL WHERE id = 0');
@@ -32,5 +32,5 @@ export const mysqlReadOnly = defineFault({
     const refusal = await tryUpdate(lab);
     return { inForce: refusal?.includes('read-only') === true, seen: `an update by the nodes' account: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -13,7 +13,7 @@ export interface HeldSessions {
   end(): Promise<void>;
 }
 
-export function heldSessions({ mysql, spec, internals: { secrets } }: Lab): HeldSessions {
+export function createHeldSessions({ mysql, spec, internals: { secrets } }: Lab): HeldSessions {
   const held: Connection[] = [];
   return {
     async open(environment) {
@@ -41,8 +41,8 @@ export function heldSessions({ mysql, spec, internals: { secrets } }: Lab): Held
 }
 
 /** Tries to log in with the nodes' account. Returns the error message, or undefined if the login succeeds. */
-export async function refusalOf(lab: Lab, environment: EnvironmentName): Promise<string | undefined> {
-  const sessions = heldSessions(lab);
+export async function tryNodeLogin(lab: Lab, environment: EnvironmentName): Promise<string | undefined> {
+  const sessions = createHeldSessions(lab);
   try {
     await sessions.open(environment);
     return undefined;

@@ -1,7 +1,7 @@
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { heldSessions } from './mysql-sessions.js';
+import { expectedFinding, suspect } from './expect.js';
+import { createHeldSessions } from './mysql-sessions.js';
 
 const SAMPLES = 3;
 /** On a healthy server, one account's login never takes this much longer than another's. */
@@ -18,7 +18,7 @@ async function measureMs(work: () => Promise<unknown>): Promise<number> {
  * machine.
  */
 async function measureExtraLoginMs(lab: Lab): Promise<number> {
-  const sessions = heldSessions(lab);
+  const sessions = createHeldSessions(lab);
   try {
     const nodeLoginMs = await measureMs(async () => (await sessions.open('production')).query('SELECT 1'));
     return nodeLoginMs - (await measureMs(() => lab.mysql.root('SELECT 1')));
@@ -46,5 +46,5 @@ export const mysqlSlow = defineFault({
     const medianMs = Math.round(samplesMs.toSorted((a, b) => a - b)[1] ?? 0);
     return { inForce: medianMs >= MIN_EXTRA_LOGIN_MS, seen: `a login of the nodes' account takes ${medianMs} ms longer than one of root` };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

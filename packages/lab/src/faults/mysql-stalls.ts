@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { againAndAgain, type Repeated } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 
 const PROOF_DURATION_MS = 5_000;
 const POLL_INTERVAL_MS = 50;
@@ -10,14 +10,14 @@ const POLL_INTERVAL_MS = 50;
  * Fault: the shared MySQL stalls repeatedly, as with a disk that is busy with backups or a starved host. The lab freezes and thaws its
  * process in a loop. The proof times `SELECT 1` for longer than one cycle, and expects both a fast and a stalled query.
  */
-export const mysqlStalls = defineFault<Repeated>({
+export const mysqlStalls = defineFault<BackgroundTask>({
   id: 'mysql-stalls',
   title: 'the shared MySQL stalls repeatedly',
   released: true,
   at: 'none',
   ranges: { stallMs: [500, 2_000], betweenMs: [300, 1_200] },
   standing: async ({ lab, drawn }) =>
-    againAndAgain(lab, drawn('betweenMs'), async () => {
+    repeatInBackground(lab, drawn('betweenMs'), async () => {
       await lab.mysql.freeze();
       await sleep(drawn('stallMs'));
       await lab.mysql.thaw();
@@ -36,5 +36,5 @@ export const mysqlStalls = defineFault<Repeated>({
       seen: `SELECT 1 takes ${fastestMs} to ${slowestMs} ms`,
     };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { type HeldSessions, heldSessions } from './mysql-sessions.js';
+import { expectedFinding, suspect } from './expect.js';
+import { createHeldSessions, type HeldSessions } from './mysql-sessions.js';
 
 /** A node reads both tables to look up a token. */
 const TABLES = ['user_api_tokens', 'users'];
@@ -25,7 +25,7 @@ export const mysqlTableLocked = defineFault<HeldSessions>({
   at: 'table',
   targets: () => TABLES,
   async starting({ lab }) {
-    return heldSessions(lab);
+    return createHeldSessions(lab);
   },
   async started({ lab, place: table }, sessions) {
     const openTransaction = await sessions?.open('production');
@@ -41,5 +41,5 @@ export const mysqlTableLocked = defineFault<HeldSessions>({
     const migrations = await countBlockedMigrations(lab, table);
     return { inForce: migrations > 0, seen: `${migrations} migrations of ${table} wait for a lock` };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, inShort, usualProvider } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
 
 /**
  * Fault: one node has authentication disabled, which is AISBF's default. The lab restarts the node with that setting. The proof shows that
@@ -14,14 +14,14 @@ export const nodeAuthOff = defineFault({
   nodes: (_spec, target) => [target],
   setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, auth: { ...setup.aisbf.auth, enabled: false } } }),
   async prove({ lab, place: target }) {
-    const provider = usualProvider(lab).id;
+    const provider = defaultLabProvider(lab).id;
     const callsBefore = await lab.upstreams.count(provider);
-    const response = await chatOn(lab, lab.node(target), { token: false });
+    const response = await sendUniqueChat(lab, lab.node(target), { token: false });
     const providerCalls = (await lab.upstreams.count(provider)) - callsBefore;
     return {
       inForce: providerCalls === 1,
-      seen: `a chat without a token gets ${inShort(response)}; ${providerCalls} requests reached the provider`,
+      seen: `a chat without a token gets ${summarizeReply(response)}; ${providerCalls} requests reached the provider`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

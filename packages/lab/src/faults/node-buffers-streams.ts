@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
-import { expected, suspect } from './expect.js';
-import { piecesOfStream } from './observe/stream.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
+import { countStreamChunks } from './observe/stream.js';
 
 /** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
 const SAMPLE_STREAMS = 3;
@@ -17,14 +17,14 @@ export const nodeBuffersStreams = defineFault({
   at: 'node',
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target }) => putBeforeNode(lab, target, { kind: 'hold' }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+  standing: ({ lab, place: target }) => addNodeProxy(lab, target, { kind: 'hold' }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
     const [proxiedChunks, directChunks]: [number[], number[]] = [[], []];
     for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
-      proxiedChunks.push(await piecesOfStream(lab, url));
-      directChunks.push(await piecesOfStream(lab, `http://${own.host}:${own.port}`));
+      proxiedChunks.push(await countStreamChunks(lab, url));
+      directChunks.push(await countStreamChunks(lab, `http://${own.host}:${own.port}`));
     }
     const maxDirectChunks = Math.max(...directChunks);
     return {
@@ -32,5 +32,5 @@ export const nodeBuffersStreams = defineFault({
       seen: `streams arrive in ${proxiedChunks.join(', ')} chunks on the clients' port, in ${directChunks.join(', ')} on its own`,
     };
   },
-  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

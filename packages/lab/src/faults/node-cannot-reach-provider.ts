@@ -1,9 +1,9 @@
 import { providerOf } from '../spec/spec.js';
-import { defineFault, targetsIn } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { isSetApart } from './observe/set-apart.js';
+import { defineFault, splitNodeProviderTarget } from './define-fault.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { differsFromSomeNode } from './observe/set-apart.js';
 import { listens } from './observe/tcp.js';
-import { forgetCooldowns } from './provider-fault.js';
+import { clearProviderCooldown } from './provider-fault.js';
 
 /**
  * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's outbound link (`wire`) to
@@ -15,29 +15,29 @@ export const nodeCannotReachProvider = defineFault({
   released: true,
   at: 'node/provider',
   async started({ lab, place: target }) {
-    const { node, provider } = targetsIn(target);
+    const { node, provider } = splitNodeProviderTarget(target);
     await lab.node(node).egress.wire(providerOf(lab.spec, provider).host).refuse();
   },
   async undo({ lab, place: target }) {
-    const { node, provider } = targetsIn(target);
+    const { node, provider } = splitNodeProviderTarget(target);
     await lab.node(node).egress.wire(providerOf(lab.spec, provider).host).revert();
-    await forgetCooldowns(lab, provider);
+    await clearProviderCooldown(lab, provider);
     // The restart clears the failures that the node has counted against the provider.
     await lab.node(node).restart();
   },
   async prove({ lab, place: target }) {
-    const { node, provider } = targetsIn(target);
+    const { node, provider } = splitNodeProviderTarget(target);
     const { host } = providerOf(lab.spec, provider);
     const isLinkOpen = await Promise.all(lab.nodes.map((labNode) => listens({ host: '127.0.0.1', port: labNode.egress.wire(host).port })));
     const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map(({ spec }) => spec.id);
     const isProviderUp = await listens(lab.upstreams.endpoint(provider));
     return {
-      inForce: isProviderUp && isSetApart(node, cutOffNodes, lab),
+      inForce: isProviderUp && differsFromSomeNode(node, cutOffNodes, lab),
       seen: `${provider} is ${isProviderUp ? 'up' : 'down'}; the link to it is closed for ${cutOffNodes.length === 0 ? 'no node' : cutOffNodes.join(', ')}`,
     };
   },
   expect(spec, target) {
-    const { node, provider } = targetsIn(target);
-    return expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    const { node, provider } = splitNodeProviderTarget(target);
+    return expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
   },
 });

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
-import { defineFault, targetsIn } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { isSetApart } from './observe/set-apart.js';
+import { defineFault, splitNodeProviderTarget } from './define-fault.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { differsFromSomeNode } from './observe/set-apart.js';
 
 const COOLDOWN_SECONDS = 3600;
 
@@ -29,28 +29,28 @@ export const nodeDisabledProvider = defineFault({
   title: 'only one node keeps a provider disabled',
   released: true,
   at: 'node/provider',
-  nodes: (_spec, target) => [targetsIn(target).node],
+  nodes: (_spec, target) => [splitNodeProviderTarget(target).node],
   async started({ lab, place: target }) {
-    const { node, provider } = targetsIn(target);
+    const { node, provider } = splitNodeProviderTarget(target);
     const until = `\0${Date.now() / 1000 + COOLDOWN_SECONDS}`;
     await lab.redis.command('SET', cooldownKey(lab, provider), until, 'EX', String(COOLDOWN_SECONDS + 60));
     await fetchProviderHealth(lab, lab.node(node));
     await lab.redis.command('DEL', cooldownKey(lab, provider));
   },
   async prove({ lab, place: target }) {
-    const { node, provider } = targetsIn(target);
+    const { node, provider } = splitNodeProviderTarget(target);
     const keyCount = await lab.redis.command('EXISTS', cooldownKey(lab, provider));
     const healthByNode = await Promise.all(lab.nodes.map((labNode) => fetchProviderHealth(lab, labNode)));
     const nodesInCooldown = lab.nodes
       .filter((_, index) => healthByNode[index]?.[provider]?.status === 'unavailable')
       .map(({ spec }) => spec.id);
     return {
-      inForce: keyCount === 0 && isSetApart(node, nodesInCooldown, lab),
+      inForce: keyCount === 0 && differsFromSomeNode(node, nodesInCooldown, lab),
       seen: `Redis ${keyCount === 0 ? 'has no' : 'has a'} cooldown for ${provider}; ${nodesInCooldown.length === 0 ? 'no node' : nodesInCooldown.join(', ')} reports it as unavailable`,
     };
   },
   expect(spec, target) {
-    const { node, provider } = targetsIn(target);
-    return expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    const { node, provider } = splitNodeProviderTarget(target);
+    return expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
   },
 });

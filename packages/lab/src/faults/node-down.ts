@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
 
 /**
@@ -31,5 +31,5 @@ export const nodeDown = defineFault({
       seen: `its process ${node.running() ? 'runs' : 'has ended'}, its ports are ${isPortOpen.includes(true) ? 'open' : 'closed'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

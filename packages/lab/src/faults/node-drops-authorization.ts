@@ -1,8 +1,8 @@
-import { tokenDoor } from '../ready.js';
+import { tokenCheckPath } from '../ready.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /**
  * Fault: a proxy in front of one node strips the Authorization header. The proof shows that a valid token gets 401 through the proxy, but
@@ -15,17 +15,17 @@ export const nodeDropsAuthorization = defineFault({
   at: 'node',
   // With only 1 node, this would look like a fault of the whole cluster.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target }) => putBeforeNode(lab, target, { kind: 'drop', header: 'authorization' }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+  standing: ({ lab, place: target }) => addNodeProxy(lab, target, { kind: 'drop', header: 'authorization' }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
     const statusAt = async (base: string): Promise<number> =>
-      (await send(`${base}${tokenDoor(lab)}`, { token: lab.internals.secrets.own })).status;
+      (await send(`${base}${tokenCheckPath(lab)}`, { token: lab.internals.secrets.own })).status;
     const [proxiedStatus, directStatus] = [await statusAt(url), await statusAt(`http://${own.host}:${own.port}`)];
     return {
       inForce: proxiedStatus === 401 && directStatus !== 401,
       seen: `a valid token gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, inShort, usualProvider } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
 
 /**
  * Fault: every chat on one node ends in an unhandled exception, while /health stays green. The lab restarts a fake node with a switch
@@ -14,14 +14,14 @@ export const nodeErrors = defineFault({
   nodes: (_spec, target) => [target],
   setup: (setup) => ({ ...setup, quirks: [...setup.quirks, 'chat-errors'] }),
   async prove({ lab, place: target }) {
-    const provider = usualProvider(lab).id;
+    const provider = defaultLabProvider(lab).id;
     const callsBefore = await lab.upstreams.count(provider);
-    const response = await chatOn(lab, lab.node(target));
+    const response = await sendUniqueChat(lab, lab.node(target));
     const providerCalls = (await lab.upstreams.count(provider)) - callsBefore;
     return {
       inForce: response.status === 500 && response.text === 'Internal Server Error' && providerCalls === 0,
-      seen: `a chat gets ${inShort(response)}; ${providerCalls} requests reached the provider`,
+      seen: `a chat gets ${summarizeReply(response)}; ${providerCalls} requests reached the provider`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

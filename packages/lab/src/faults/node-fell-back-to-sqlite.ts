@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { cutMysql, forgetFile, restoreMysql } from './fell-back.js';
-import { servesFromFile } from './observe/on-sqlite.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './fell-back.js';
+import { proveUsesSqlite } from './observe/on-sqlite.js';
 
 /**
  * Fault: MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is
@@ -19,7 +19,7 @@ export const nodeFellBackToSqlite = defineFault({
     return undefined;
   },
   started: ({ lab, place: target }) => restoreMysql([lab.node(target)]),
-  undo: ({ lab, place: target }) => forgetFile([lab.node(target)]),
-  prove: ({ lab, place: target }) => servesFromFile(lab, lab.node(target)),
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  undo: ({ lab, place: target }) => stopAndDeleteSqlite([lab.node(target)]),
+  prove: ({ lab, place: target }) => proveUsesSqlite(lab, lab.node(target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

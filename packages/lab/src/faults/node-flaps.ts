@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 
 const RESET_EVERY_NTH = 3;
@@ -35,5 +35,5 @@ export const nodeFlaps = defineFault({
       seen: `${lost} of ${2 * RESET_EVERY_NTH} new connections are lost on the clients' port; its own port returns ${directReply?.status ?? 'nothing'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

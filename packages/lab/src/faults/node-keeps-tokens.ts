@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { probeAsUser } from './observe/chat.js';
 import { watchMysql } from './observe/mysql-log.js';
 
@@ -24,5 +24,5 @@ export const nodeKeepsTokens = defineFault({
       seen: `MySQL logs ${nodeStatements.length} statements from ${target} at the second request with a user's token`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

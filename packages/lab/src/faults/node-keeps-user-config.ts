@@ -1,9 +1,9 @@
-import { loggedIn } from '../dashboard.js';
+import { logInToDashboard } from '../dashboard.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import type { SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { watchMysql } from './observe/mysql-log.js';
 
 function findTestUser(lab: Lab): SpecIdentity {
@@ -31,16 +31,16 @@ export const nodeKeepsUserConfig = defineFault({
     const user = findTestUser(lab);
     const listRotations = () => send(`${node.url}/api/u/${user.username}/rotations`, { token: lab.token(user.id) });
     const first = await listRotations();
-    const cookie = await loggedIn(lab, node, user);
+    const cookie = await logInToDashboard(lab, node, user);
     const statements = await watchMysql(lab.mysql, async () => {
       await send(`${node.url}/dashboard/user/reload-config`, { json: {}, cookie });
       await listRotations();
     });
-    const rotationQueries = statements.filter(({ host, said }) => host === node.spec.host && /FROM\s+user_rotations/i.test(said));
+    const rotationQueries = statements.filter(({ host, sql }) => host === node.spec.host && /FROM\s+user_rotations/i.test(sql));
     return {
       inForce: first.status === 200 && rotationQueries.length === 0,
       seen: `after a reload MySQL logs ${rotationQueries.length} queries of ${target} for the rotations that it lists`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { inShort } from './observe/chat.js';
-import { fileOf } from './observe/files.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { summarizeReply } from './observe/chat.js';
+import { readNodeFile } from './observe/files.js';
 
 /**
  * Fault: one node's list of global tokens is out of sync. The lab restarts the node with a random token as its only one. The proof shows
@@ -25,12 +25,12 @@ export const nodeLacksGlobalToken = defineFault<string>({
     const node = lab.node(target);
     const globalIdentity = lab.spec.identities.find(({ kind }) => kind === 'global');
     const token = lab.token(globalIdentity?.id ?? '');
-    const isListed = (await fileOf(node, 'aisbf.json')).includes(token);
+    const isListed = (await readNodeFile(node, 'aisbf.json')).includes(token);
     const response = await send(`${node.url}/api/rotations`, { token });
     return {
       inForce: !isListed && response.status === 403,
-      seen: `its aisbf.json ${isListed ? 'lists' : 'does not list'} the apps' global token; a listing with it gets ${inShort(response)}`,
+      seen: `its aisbf.json ${isListed ? 'lists' : 'does not list'} the apps' global token; a listing with it gets ${summarizeReply(response)}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,8 +1,8 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, inShort } from './observe/chat.js';
-import { fileOf } from './observe/files.js';
-import { without } from './setup-edits.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { sendUniqueChat, summarizeReply } from './observe/chat.js';
+import { readNodeFile } from './observe/files.js';
+import { withoutKey } from './setup-edits.js';
 
 /** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
@@ -17,16 +17,16 @@ export const nodeLacksRotation = defineFault({
   released: true,
   at: 'node',
   nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, rotations: without(setup.rotations, ROTATION) }),
+  setup: (setup) => ({ ...setup, rotations: withoutKey(setup.rotations, ROTATION) }),
   async prove({ lab, place: target }) {
     const node = lab.node(target);
-    const file = await fileOf(node, 'rotations.json');
-    const response = await chatOn(lab, node, { model: `rotation/${ROTATION}` });
+    const file = await readNodeFile(node, 'rotations.json');
+    const response = await sendUniqueChat(lab, node, { model: `rotation/${ROTATION}` });
     const isListed = file.includes(`"${ROTATION}"`);
     return {
       inForce: !isListed && response.status >= 400 && response.text.includes('not found'),
-      seen: `its rotations.json ${isListed ? 'holds' : 'lacks'} ${ROTATION}; a chat over it gets ${inShort(response)}`,
+      seen: `its rotations.json ${isListed ? 'holds' : 'lacks'} ${ROTATION}; a chat over it gets ${summarizeReply(response)}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,7 +1,7 @@
 import { startBusyFront } from '../net/busy-front.js';
 import type { ListeningServer } from '../net/http-server.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 
 const TIMEOUT_MS = 5000;
@@ -39,5 +39,5 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
       seen: `${rejected} of ${burstReplies.length} requests at once get 503, one alone gets ${singleReply?.status ?? 'nothing'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,7 +1,7 @@
 import { MAX_BODY_BYTES } from '../files/cluster-document.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
-import { expected, suspect } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { expectedFinding, suspect } from './expect.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
 /**
@@ -17,8 +17,8 @@ export const nodeLimitsRequestSize = defineFault({
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   ranges: { kilobytes: [20, 1600] },
   standing: ({ lab, place: target, drawn }) =>
-    putBeforeNode(lab, target, { kind: 'small', maxBytes: Math.round(1000 * drawn('kilobytes')) }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+    addNodeProxy(lab, target, { kind: 'small', maxBytes: Math.round(1000 * drawn('kilobytes')) }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
     const bytes = MAX_BODY_BYTES - 1000;
@@ -31,5 +31,5 @@ export const nodeLimitsRequestSize = defineFault({
       seen: `a request of ${bytes} bytes gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
     };
   },
-  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

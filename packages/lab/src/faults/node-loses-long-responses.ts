@@ -1,6 +1,6 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const TIMEOUT_MS = 2000;
 
@@ -42,5 +42,5 @@ export const nodeLosesLongResponses = defineFault({
       seen: `a response of more than ${limit} bytes: ${directLength ?? 'no'} bytes on its own port, ${proxiedLength ?? 'no'} bytes on the clients' port; a short one gets ${shortReply?.status ?? 'nothing'} there`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, inShort } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { sendUniqueChat, summarizeReply } from './observe/chat.js';
 import { responsesWritten, watchRedis } from './observe/redis-monitor.js';
 
 /**
@@ -19,9 +19,9 @@ export const nodeMemoryCache = defineFault({
     let responseSummary = 'nothing';
     let hasSucceeded = false;
     const commands = await watchRedis(lab.redis.endpoint, async () => {
-      const response = await chatOn(lab, node);
+      const response = await sendUniqueChat(lab, node);
       hasSucceeded = response.status === 200;
-      responseSummary = inShort(response);
+      responseSummary = summarizeReply(response);
     });
     const keys = responsesWritten(commands, node.spec.host);
     return {
@@ -29,5 +29,5 @@ export const nodeMemoryCache = defineFault({
       seen: `${target} returns ${responseSummary} and stores ${keys.length} responses in Redis`,
     };
   },
-  expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

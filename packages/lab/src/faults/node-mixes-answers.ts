@@ -4,7 +4,7 @@ import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
 import type { SpecProvider } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** The proof sends at most this many pairs of chats before it concludes that responses are not swapped. */
 const MAX_ATTEMPTS = 8;
@@ -50,5 +50,5 @@ export const nodeMixesAnswers = defineFault({
     }
     return { inForce: false, seen };
   },
-  expect: (spec, target) => expected(symptoms.staleCache, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'node', 'infrastructure', suspect.node(spec, target)),
 });

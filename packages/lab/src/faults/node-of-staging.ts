@@ -1,6 +1,6 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /**
  * Fault: a production node's address was reassigned to a staging node. The lab points the node's incoming links (`wires`) at its staging
@@ -29,5 +29,5 @@ export const nodeOfStaging = defineFault({
       seen: `it returns ${productionStatus} to production's token and ${stagingStatus} to staging's`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -3,7 +3,7 @@ import { quoted } from '../files/seed-sql.js';
 import type { SecondMysql } from '../lab-parts.js';
 import type { Mariadb } from '../stores/mariadb.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { probeAsUser } from './observe/chat.js';
 import { watchMysql } from './observe/mysql-log.js';
 
@@ -69,5 +69,5 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
       seen: `the replica ${isUsedByNode ? 'logs' : 'logs no'} statements from ${target}, and ${isReplicating ? `lags ${delay} s behind` : 'does not replicate'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

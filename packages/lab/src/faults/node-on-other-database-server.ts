@@ -1,9 +1,9 @@
 import { productionSeed } from '../files/seed-sql.js';
 import type { SecondMysql } from '../lab-parts.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { probeAsUser } from './observe/chat.js';
-import { accountsSeen } from './observe/database.js';
+import { mysqlAccountsUsedBy } from './observe/database.js';
 import { watchMysql } from './observe/mysql-log.js';
 
 /**
@@ -33,7 +33,7 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   },
   async prove({ lab, place: target }, clone) {
     const node = lab.node(target);
-    const accountsOnDeclaredServer = await accountsSeen(lab, node);
+    const accountsOnDeclaredServer = await mysqlAccountsUsedBy(lab, node);
     if (clone === undefined)
       return { inForce: false, seen: `there is no clone; ${target} connects to MySQL as ${accountsOnDeclaredServer.join(', ')}` };
     const cloneStatements = await watchMysql(clone.server, () => probeAsUser(lab, node));
@@ -43,5 +43,5 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
       seen: `the clone ${usesClone ? 'logs' : 'does not log'} statements from ${target}, the declared server ${accountsOnDeclaredServer.length === 0 ? 'does not' : 'does'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

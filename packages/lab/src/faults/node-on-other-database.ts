@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { quoted, schemaSeed } from '../files/seed-sql.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { accountsSeen } from './observe/database.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { mysqlAccountsUsedBy } from './observe/database.js';
 
 interface OtherSchema {
   readonly schema: string;
@@ -37,11 +37,11 @@ export const nodeOnOtherDatabase = defineFault<OtherSchema>({
     await lab.mysql.script(`DROP DATABASE ${other.schema}; DROP USER ${quoted(other.account)}@'%'`);
   },
   async prove({ lab, place: target }, other) {
-    const accounts = await accountsSeen(lab, lab.node(target));
+    const accounts = await mysqlAccountsUsedBy(lab, lab.node(target));
     return {
       inForce: other !== undefined && accounts.length === 1 && accounts[0] === other.account,
       seen: `${target} connects to MySQL with ${accounts.length === 0 ? 'no account' : accounts.join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

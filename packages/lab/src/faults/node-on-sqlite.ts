@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { removeFile, servesFromFile } from './observe/on-sqlite.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { deleteSqliteFile, proveUsesSqlite } from './observe/on-sqlite.js';
 
 /**
  * Fault: one node is configured to use a local SQLite file instead of the shared MySQL. The lab restarts it with that setting. The proof
@@ -15,8 +15,8 @@ export const nodeOnSqlite = defineFault({
   setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, database: { ...setup.aisbf.database, type: 'sqlite' } } }),
   async undo({ lab, place: target }) {
     await lab.node(target).stop();
-    await removeFile(lab.node(target));
+    await deleteSqliteFile(lab.node(target));
   },
-  prove: ({ lab, place: target }) => servesFromFile(lab, lab.node(target)),
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  prove: ({ lab, place: target }) => proveUsesSqlite(lab, lab.node(target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

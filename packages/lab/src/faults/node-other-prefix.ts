@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { forgetKeys } from './forget-keys.js';
-import { inWords, keysWrittenBy } from './observe/response-keys.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { deleteRedisKeys } from './forget-keys.js';
+import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
 import { withResponsePrefix } from './setup-edits.js';
 
 const OTHER_PREFIX = 'aisbf:blue:response:';
@@ -17,10 +17,13 @@ export const nodeOtherPrefix = defineFault({
   at: 'node',
   nodes: (_spec, target) => [target],
   setup: (setup) => withResponsePrefix(setup, OTHER_PREFIX),
-  undo: ({ lab }) => forgetKeys(lab, OTHER_PREFIX),
+  undo: ({ lab }) => deleteRedisKeys(lab, OTHER_PREFIX),
   async prove({ lab, place: target }) {
     const keys = await keysWrittenBy(lab, lab.node(target));
-    return { inForce: keys.length > 0 && keys.every((key) => key.startsWith(OTHER_PREFIX)), seen: `${target} writes ${inWords(keys)}` };
+    return {
+      inForce: keys.length > 0 && keys.every((key) => key.startsWith(OTHER_PREFIX)),
+      seen: `${target} writes ${formatKeyList(keys)}`,
+    };
   },
-  expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { sendUniqueChat } from './observe/chat.js';
 
 const OTHER_DB = 1;
 
@@ -23,10 +23,10 @@ export const nodeOtherRedisDb = defineFault({
     await lab.redis.commandIn(OTHER_DB, 'FLUSHDB');
   },
   async prove({ lab, place: target }) {
-    await chatOn(lab, lab.node(target));
+    await sendUniqueChat(lab, lab.node(target));
     const found = await lab.redis.commandIn(OTHER_DB, 'KEYS', `${lab.spec.environments.production.responsePrefix}*`);
     const keyCount = Array.isArray(found) ? found.length : 0;
     return { inForce: keyCount > 0, seen: `after a chat through ${target} database ${OTHER_DB} holds ${keyCount} responses` };
   },
-  expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

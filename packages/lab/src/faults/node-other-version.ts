@@ -1,8 +1,8 @@
 import { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { isSetApart } from './observe/set-apart.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { differsFromSomeNode } from './observe/set-apart.js';
 
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
@@ -19,7 +19,7 @@ export const nodeOtherVersion = defineFault({
     const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: lab.internals.secrets.own })));
     const versions = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
     const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map(({ spec }) => spec.id);
-    return { inForce: isSetApart(target, outdatedNodes, lab), seen: `the nodes report the versions ${versions.join(', ')}` };
+    return { inForce: differsFromSomeNode(target, outdatedNodes, lab), seen: `the nodes report the versions ${versions.join(', ')}` };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

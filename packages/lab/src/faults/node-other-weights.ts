@@ -1,8 +1,8 @@
 import type { RotationJson } from '../files/node-files.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { chatOn, inShort } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { sendUniqueChat, summarizeReply } from './observe/chat.js';
 
 /** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
@@ -42,12 +42,12 @@ export const nodeOtherWeights = defineFault({
   async prove({ lab, place: target }) {
     const preferred = preferredProvider(lab);
     const callsBefore = await lab.upstreams.count(preferred);
-    const response = await chatOn(lab, lab.node(target), { model: `rotation/${ROTATION}` });
+    const response = await sendUniqueChat(lab, lab.node(target), { model: `rotation/${ROTATION}` });
     const providerCalls = (await lab.upstreams.count(preferred)) - callsBefore;
     return {
       inForce: response.status === 200 && providerCalls === 0,
-      seen: `a chat over ${ROTATION} gets ${inShort(response)}; ${providerCalls} requests reached ${preferred}, which the other nodes prefer`,
+      seen: `a chat over ${ROTATION} gets ${summarizeReply(response)}; ${providerCalls} requests reached ${preferred}, which the other nodes prefer`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

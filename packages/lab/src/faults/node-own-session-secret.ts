@@ -1,13 +1,13 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { LabNode } from '../lab-parts.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { fileOf } from './observe/files.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { readNodeFile } from './observe/files.js';
 
 /** Returns a short hash of the node's session secret, so that secrets can be compared without printing them. */
 async function secretDigest(node: LabNode): Promise<string> {
   return createHash('sha256')
-    .update(await fileOf(node, 'session_secret.key'))
+    .update(await readNodeFile(node, 'session_secret.key'))
     .digest('hex')
     .slice(0, 12);
 }
@@ -34,5 +34,5 @@ export const nodeOwnSessionSecret = defineFault<string>({
       seen: `its session_secret.key has the digest ${targetDigest}, the others' have ${[...new Set(otherDigests)].join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

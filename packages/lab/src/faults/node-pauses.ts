@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
 import { expectedWarning, suspect } from './expect.js';
-import { rootMs } from './observe/reply.js';
+import { measureRootLatencyMs } from './observe/reply.js';
 
 const PAUSE_PERIOD_MS = 5000;
 const POLL_INTERVAL_MS = 100;
@@ -20,16 +20,16 @@ export const nodePauses = defineFault({
   // With only 1 node, the diagnosis could not distinguish the node from the network.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   standing: ({ lab, place: target, drawn }) =>
-    putBeforeNode(lab, target, { kind: 'pause', ms: Math.round(drawn('ms')), everyMs: PAUSE_PERIOD_MS }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+    addNodeProxy(lab, target, { kind: 'pause', ms: Math.round(drawn('ms')), everyMs: PAUSE_PERIOD_MS }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target, drawn }) {
     const { own, url } = lab.node(target);
     let slowestMs = 0;
     let fastestMs = Number.POSITIVE_INFINITY;
     let slowestDirectMs = 0;
     for (const startMs = performance.now(); performance.now() - startMs < PAUSE_PERIOD_MS; ) {
-      const proxiedMs = await rootMs(url);
-      const directMs = await rootMs(`http://${own.host}:${own.port}`);
+      const proxiedMs = await measureRootLatencyMs(url);
+      const directMs = await measureRootLatencyMs(`http://${own.host}:${own.port}`);
       slowestMs = Math.max(slowestMs, proxiedMs);
       fastestMs = Math.min(fastestMs, proxiedMs);
       slowestDirectMs = Math.max(slowestDirectMs, directMs);

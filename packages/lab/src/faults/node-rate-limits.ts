@@ -1,9 +1,9 @@
 import type { NodeSetup } from '../files/node-files.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { fileOf } from './observe/files.js';
-import { isSetApart } from './observe/set-apart.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { readNodeFile } from './observe/files.js';
+import { differsFromSomeNode } from './observe/set-apart.js';
 
 /** The limit is so low that a handful of requests from one client exceeds it. */
 const REQUESTS_PER_MINUTE = 3;
@@ -25,16 +25,16 @@ export const nodeRateLimits = defineFault({
   nodes: (_spec, target) => [target],
   setup: withRateLimit,
   async prove({ lab, place: target }) {
-    const files = await Promise.all(lab.nodes.map((node) => fileOf(node, 'aisbf.json')));
+    const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
     const limitingNodes = lab.nodes
       .filter((_, index) => files[index]?.includes(`"requests_per_minute": ${REQUESTS_PER_MINUTE}`))
       .map(({ spec }) => spec.id);
     const statuses: number[] = [];
     for (let sent = 0; sent < REQUESTS_PER_MINUTE + 2; sent += 1) statuses.push((await send(`${lab.node(target).url}/`)).status);
     return {
-      inForce: isSetApart(target, limitingNodes, lab) && statuses.at(-1) === 429,
+      inForce: differsFromSomeNode(target, limitingNodes, lab) && statuses.at(-1) === 429,
       seen: `${limitingNodes.join(', ') || 'no node'}: set to ${REQUESTS_PER_MINUTE} a minute; GET / of ${target} gets ${statuses.join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

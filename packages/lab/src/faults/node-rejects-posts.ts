@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const METHOD = 'POST';
 
@@ -16,8 +16,8 @@ export const nodeRejectsPosts = defineFault({
   at: 'node',
   // With only 1 node, this would look like a fault of the whole cluster.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target }) => putBeforeNode(lab, target, { kind: 'reject', status: 503, method: METHOD }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+  standing: ({ lab, place: target }) => addNodeProxy(lab, target, { kind: 'reject', status: 503, method: METHOD }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
     const post = async (base: string): Promise<number> => (await send(`${base}/dashboard/login`, { form: {} })).status;
@@ -31,5 +31,5 @@ export const nodeRejectsPosts = defineFault({
       seen: `a POST gets ${proxiedStatus} on the clients' port and ${directStatus} on its own; GET / gets ${getStatus}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

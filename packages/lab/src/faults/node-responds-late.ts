@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { putBeforeNode, takeFromNode } from './edges.js';
+import { addNodeProxy, removeNodeProxy } from './edges.js';
 import { expectedWarning, suspect } from './expect.js';
-import { rootMs } from './observe/reply.js';
+import { measureRootLatencyMs } from './observe/reply.js';
 
 /**
  * Fault: one node is slower than the others, but within the latency limits of the routes. A proxy in front of it delays every request. The
@@ -15,11 +15,11 @@ export const nodeRespondsLate = defineFault({
   ranges: { ms: [230, 920] },
   // The diagnosis needs a second node to compare the latency with.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target, drawn }) => putBeforeNode(lab, target, { kind: 'delay', ms: Math.round(drawn('ms')) }),
-  undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
+  standing: ({ lab, place: target, drawn }) => addNodeProxy(lab, target, { kind: 'delay', ms: Math.round(drawn('ms')) }),
+  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
   async prove({ lab, place: target, drawn }) {
     const { own, url } = lab.node(target);
-    const [proxiedMs, directMs] = [await rootMs(url), await rootMs(`http://${own.host}:${own.port}`)];
+    const [proxiedMs, directMs] = [await measureRootLatencyMs(url), await measureRootLatencyMs(`http://${own.host}:${own.port}`)];
     return {
       inForce: proxiedMs - directMs >= 0.5 * drawn('ms'),
       seen: `GET / takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,

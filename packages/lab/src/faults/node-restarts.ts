@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabNode } from '../lab-parts.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
 
 const POLL_INTERVAL_MS = 100;
@@ -62,5 +62,5 @@ export const nodeRestarts = defineFault<RestartLoop>({
       seen: `the clients' port is ${states.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { replyWithin } from './observe/reply.js';
-import { slowMs } from './slowness.js';
+import { delayAboveLatencyLimitMs } from './slowness.js';
 
 /** The proof requires this difference between the two ports. Comparing them cancels out a busy machine. */
 const MIN_EXTRA_LATENCY_MS = 1500;
@@ -26,8 +26,8 @@ export const nodeSlow = defineFault({
   waits: true,
   async started({ lab, place: target }) {
     const { client, balancer } = lab.node(target).wires;
-    client.delay(slowMs(lab.spec));
-    balancer.delay(slowMs(lab.spec));
+    client.delay(delayAboveLatencyLimitMs(lab.spec));
+    balancer.delay(delayAboveLatencyLimitMs(lab.spec));
   },
   async undo({ lab, place: target }) {
     const { client, balancer } = lab.node(target).wires;
@@ -42,5 +42,5 @@ export const nodeSlow = defineFault({
       seen: `GET / takes ${formatMs(directMs)} on its own port and ${formatMs(proxiedMs)} on the clients' port`,
     };
   },
-  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -4,7 +4,7 @@ import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** A row of `user_providers`, saved so that it can be inserted again. */
 interface ProviderRow {
@@ -85,5 +85,5 @@ export const nodeStaleUserConfig = defineFault<ProviderRow>({
       seen: `MySQL ${isInDatabase ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${isListed ? 'has' : 'does not have'} it`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

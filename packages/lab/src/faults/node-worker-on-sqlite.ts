@@ -1,7 +1,7 @@
 import type { NodeWorker } from '../lab-parts.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** The proof opens this many connections, so the second worker gets at least 3 of them. */
 const PROOF_CONNECTIONS = 24;
@@ -44,5 +44,5 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
       seen: `the token of ${user?.username} is rejected on ${rejected} of ${PROOF_CONNECTIONS} new connections`,
     };
   },
-  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,8 +1,8 @@
 import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { type HeldSessions, heldSessions, refusalOf } from './mysql-sessions.js';
+import { expectedFinding, suspect } from './expect.js';
+import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
 
 /** Sets the connection limit of the nodes' account. 0 removes the limit. */
 async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<void> {
@@ -20,7 +20,7 @@ export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   released: true,
   at: 'none',
   ranges: { connections: [2, 20] },
-  starting: async ({ lab }) => heldSessions(lab),
+  starting: async ({ lab }) => createHeldSessions(lab),
   async started({ lab, drawn }, sessions) {
     const connections = Math.round(drawn('connections'));
     // The limit comes first, because MySQL counts only connections that are opened after it is set.
@@ -32,8 +32,8 @@ export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
     await sessions?.end();
   },
   async prove({ lab }) {
-    const refusal = await refusalOf(lab, 'production');
+    const refusal = await tryNodeLogin(lab, 'production');
     return { inForce: refusal?.includes('max_user_connections') === true, seen: `one more login of the nodes: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

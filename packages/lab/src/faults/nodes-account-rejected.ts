@@ -1,8 +1,8 @@
 import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { refusalOf } from './mysql-sessions.js';
+import { expectedFinding, suspect } from './expect.js';
+import { tryNodeLogin } from './mysql-sessions.js';
 
 /** Changes the password of the nodes' account and kills its sessions, because open connections would keep working. */
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
@@ -24,9 +24,9 @@ export const nodesAccountRejected = defineFault({
   started: ({ lab }) => changePassword(lab, 'changed by somebody'),
   undo: ({ lab }) => changePassword(lab, lab.internals.secrets.nodes.production),
   async prove({ lab }) {
-    const refusal = await refusalOf(lab, 'production');
+    const refusal = await tryNodeLogin(lab, 'production');
     const isRejected = refusal?.startsWith('Access denied') === true;
     return { inForce: isRejected, seen: `a login with the password of the nodes' files: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expected(null, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
+  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
 });

@@ -1,6 +1,6 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
 
 /**
@@ -27,5 +27,5 @@ export const nothingAnswers = defineFault({
       seen: `${openLinks} of ${isLinkOpen.length} links are open; the balancer returns ${balancerStatus}`,
     };
   },
-  expect: () => expected(null, 'network', 'infrastructure', suspect.everything),
+  expect: () => expectedFinding(null, 'network', 'infrastructure', suspect.everything),
 });

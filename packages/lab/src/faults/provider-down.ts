@@ -1,15 +1,15 @@
-import { expected } from './expect.js';
-import { refusingProvider } from './refusing-provider.js';
-import { dependingOn } from './setup-edits.js';
+import { expectedFinding } from './expect.js';
+import { defineRefusingProviderFault } from './refusing-provider.js';
+import { withoutFallbackFor } from './setup-edits.js';
 
 /**
  * Fault: a provider refuses connections, and is the only member of each rotation (a weighted group of providers) that contains it. The
  * proof expects a closed port, and a fallback on no node.
  */
-export const providerDown = refusingProvider({
+export const providerDown = defineRefusingProviderFault({
   id: 'provider-down',
   title: 'a provider refuses connections, and routes depend on it alone',
-  setup: (setup, { place: target }) => dependingOn(setup, target),
-  spared: () => 0,
-  expect: (provider) => expected(null, 'provider', 'route-policy', provider),
+  setup: (setup, { place: target }) => withoutFallbackFor(setup, target),
+  expectedNodesWithFallback: () => 0,
+  expect: (provider) => expectedFinding(null, 'provider', 'route-policy', provider),
 });

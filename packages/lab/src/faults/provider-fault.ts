@@ -6,9 +6,9 @@ import { send } from '../send.js';
 import type { LabSpec } from '../spec/spec.js';
 import { providerOf } from '../spec/spec.js';
 import { defineFault, type Fault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { nodesWithSpare } from './observe/covered.js';
-import { dependingOn } from './setup-edits.js';
+import { expectedFinding, suspect } from './expect.js';
+import { countNodesWithFallback } from './observe/covered.js';
+import { withoutFallbackFor } from './setup-edits.js';
 
 /** Sends a chat directly to a provider, in its own protocol and bypassing the nodes. Returns undefined if it fails or times out. */
 function probeUpstream(lab: Lab, provider: string, timeoutMs = 5000): Promise<Reply | undefined> {
@@ -40,7 +40,7 @@ interface ProviderFault {
  * Defines a fault in which a fake provider misbehaves for all callers. The nodes are restarted with no fallback for it, so that its
  * failures reach clients. The proof calls the provider directly.
  */
-export function providerFault({ id, title, behaviour, shows, patienceMs, waits }: ProviderFault): Fault {
+export function defineProviderFault({ id, title, behaviour, shows, patienceMs, waits }: ProviderFault): Fault {
   return defineFault({
     id,
     title,
@@ -48,27 +48,27 @@ export function providerFault({ id, title, behaviour, shows, patienceMs, waits }
     at: 'provider',
     ...omitUndefined({ waits }),
     nodes: (spec) => spec.nodes.map((node) => node.id),
-    setup: (setup, { place: target }) => dependingOn(setup, target),
+    setup: (setup, { place: target }) => withoutFallbackFor(setup, target),
     async started({ lab, place: target }) {
       await lab.upstreams.behave(target, typeof behaviour === 'function' ? behaviour(lab.spec) : behaviour);
     },
     async undo({ lab, place: target }) {
       await lab.upstreams.behave(target, { kind: 'answer' });
-      await forgetCooldowns(lab, target);
+      await clearProviderCooldown(lab, target);
     },
     async prove({ lab, place: target }) {
       const reply = await probeUpstream(lab, target, patienceMs);
-      const nodesWithFallback = await nodesWithSpare(lab, target);
+      const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
         inForce: shows(reply) && nodesWithFallback === 0,
         seen: `${target} itself returns ${describeReply(reply)}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
-    expect: (_spec, target) => expected(null, 'provider', 'route-policy', suspect.provider(target)),
+    expect: (_spec, target) => expectedFinding(null, 'provider', 'route-policy', suspect.provider(target)),
   });
 }
 
 /** Deletes the provider's cooldown from Redis. Nodes share it there, and it would outlast the fault. */
-export async function forgetCooldowns({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
+export async function clearProviderCooldown({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
   await redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`);
 }

@@ -1,4 +1,4 @@
-import { providerFault } from './provider-fault.js';
+import { defineProviderFault } from './provider-fault.js';
 
 function isJson(text: string): boolean {
   try {
@@ -10,7 +10,7 @@ function isJson(text: string): boolean {
 }
 
 /** Fault: a provider returns 200 with a truncated JSON document. The proof calls it directly and fails to parse the response. */
-export const providerGarbles = providerFault({
+export const providerGarbles = defineProviderFault({
   id: 'provider-garbles',
   title: 'a provider returns malformed JSON',
   behaviour: { kind: 'broken-json' },

@@ -1,7 +1,7 @@
-import { providerFault } from './provider-fault.js';
+import { defineProviderFault } from './provider-fault.js';
 
 /** Fault: a provider returns 429 to every request, with `Retry-After: 1`. The proof calls it directly. */
-export const providerRateLimits = providerFault({
+export const providerRateLimits = defineProviderFault({
   id: 'provider-rate-limits',
   title: 'a provider rate-limits every request',
   behaviour: { kind: 'status', status: 429, retryAfter: 1 },

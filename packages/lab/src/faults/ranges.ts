@@ -10,7 +10,7 @@ export type Drawn = Readonly<Record<string, number>>;
  * Chooses a value from each range, uniformly on a logarithmic scale, so half of the values lie below the geometric mean.
  * @param random returns numbers in [0, 1). Without it, each value is the geometric mean of its range.
  */
-export function drawnFrom(ranges: Ranges, random: () => number = () => 0.5): Drawn {
+export function drawFromRanges(ranges: Ranges, random: () => number = () => 0.5): Drawn {
   return Object.fromEntries(Object.entries(ranges).map(([name, [from, to]]) => [name, from * (to / from) ** random()]));
 }
 

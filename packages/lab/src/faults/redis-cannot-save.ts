@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { refusesNodes } from './redis-refuses.js';
+import { expectedFinding, suspect } from './expect.js';
+import { proveRedisRefusesWrites } from './redis-refuses.js';
 
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 100;
@@ -46,6 +46,6 @@ export const redisCannotSave = defineFault({
     await lab.redis.command('CONFIG', 'SET', 'save', '');
     await rmdir(await dumpFile(lab));
   },
-  prove: ({ lab }) => refusesNodes(lab, 'MISCONF'),
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'MISCONF'),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
 
 /**
@@ -22,5 +22,5 @@ export const redisDown = defineFault({
       seen: `its port is ${isOpen ? 'open' : 'closed'}; ${runningNodes} nodes run`,
     };
   },
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { againAndAgain, type Repeated } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { countedByRedis } from './observe/redis-counters.js';
+import { expectedFinding, suspect } from './expect.js';
+import { readRedisCounter } from './observe/redis-counters.js';
 
 /** This is longer than the whole range of `everyMs`. */
 const PROOF_DURATION_MS = 3_000;
@@ -11,19 +11,19 @@ const PROOF_DURATION_MS = 3_000;
  * Fault: another client flushes the shared Redis repeatedly, like a test suite that points at production. The lab sends FLUSHDB in a loop.
  * The proof shows that Redis's counter of that command rises.
  */
-export const redisEmptied = defineFault<Repeated>({
+export const redisEmptied = defineFault<BackgroundTask>({
   id: 'redis-emptied',
   title: 'another client flushes the shared Redis repeatedly',
   released: true,
   at: 'none',
   ranges: { everyMs: [250, 2_000] },
-  starting: async ({ lab, drawn }) => againAndAgain(lab, drawn('everyMs'), () => lab.redis.command('FLUSHDB')),
+  starting: async ({ lab, drawn }) => repeatInBackground(lab, drawn('everyMs'), () => lab.redis.command('FLUSHDB')),
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
-    const before = await countedByRedis(lab, 'commandstats', 'flushdb');
+    const before = await readRedisCounter(lab, 'commandstats', 'flushdb');
     await sleep(PROOF_DURATION_MS);
-    const flushes = (await countedByRedis(lab, 'commandstats', 'flushdb')) - before;
+    const flushes = (await readRedisCounter(lab, 'commandstats', 'flushdb')) - before;
     return { inForce: flushes > 0, seen: `Redis counted ${flushes} FLUSHDB in ${PROOF_DURATION_MS} ms` };
   },
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

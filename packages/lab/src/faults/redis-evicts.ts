@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { againAndAgain, type Repeated } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
+import { expectedFinding, suspect } from './expect.js';
 
 const HEADROOM_BYTES = 4 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
@@ -21,7 +21,7 @@ const evictedKeys = async ({ redis }: Lab): Promise<number> =>
  * Fault: another application fills the shared Redis, which then evicts random keys. The lab sets a memory limit just above the current use
  * and keeps writing. The proof shows that Redis's eviction counter rises.
  */
-export const redisEvicts = defineFault<Repeated>({
+export const redisEvicts = defineFault<BackgroundTask>({
   id: 'redis-evicts',
   title: 'another application fills the shared Redis, which evicts cached responses',
   released: true,
@@ -34,7 +34,9 @@ export const redisEvicts = defineFault<Repeated>({
     const valuesPerBatch = String(Math.round((drawn('kilobytesPerSecond') * WRITE_INTERVAL_MS) / 1000));
     let batch = 0;
     const before = await evictedKeys(lab);
-    const filling = againAndAgain(lab, WRITE_INTERVAL_MS, () => lab.redis.command('EVAL', FILL_SCRIPT, '0', valuesPerBatch, `${batch++}:`));
+    const filling = repeatInBackground(lab, WRITE_INTERVAL_MS, () =>
+      lab.redis.command('EVAL', FILL_SCRIPT, '0', valuesPerBatch, `${batch++}:`),
+    );
     const deadline = Date.now() + FILL_TIMEOUT_MS;
     while ((await evictedKeys(lab)) === before && Date.now() < deadline) await sleep(WRITE_INTERVAL_MS);
     return filling;
@@ -51,5 +53,5 @@ export const redisEvicts = defineFault<Repeated>({
     const keys = (await evictedKeys(lab)) - before;
     return { inForce: keys > 0, seen: `Redis evicted ${keys} keys in ${PROOF_DURATION_MS} ms` };
   },
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { refusesNodes } from './redis-refuses.js';
+import { expectedFinding, suspect } from './expect.js';
+import { proveRedisRefusesWrites } from './redis-refuses.js';
 
 /**
  * Fault: the shared Redis is over its memory limit and evicts nothing, so it serves reads and refuses writes. The lab sets the limit below
@@ -18,6 +18,6 @@ export const redisFull = defineFault({
     await lab.redis.command('CONFIG', 'SET', 'maxmemory', String(Math.round(usedBytes / drawn('timesOverLimit'))));
   },
   undo: ({ lab }) => lab.redis.command('CONFIG', 'SET', 'maxmemory', '0').then(() => undefined),
-  prove: ({ lab }) => refusesNodes(lab, 'OOM'),
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'OOM'),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { speaks } from './observe/speaks.js';
+import { expectedFinding, suspect } from './expect.js';
+import { sendsAnyData } from './observe/speaks.js';
 import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
@@ -19,11 +19,11 @@ export const redisHangs = defineFault({
   undo: async ({ lab }) => lab.redis.thaw(),
   async prove({ lab }) {
     const isOpen = await listens(lab.redis.endpoint);
-    const responds = await speaks(lab.redis.endpoint, TIMEOUT_MS, 'PING\r\n');
+    const responds = await sendsAnyData(lab.redis.endpoint, TIMEOUT_MS, 'PING\r\n');
     return {
       inForce: isOpen && !responds,
       seen: `its port is ${isOpen ? 'open' : 'closed'}, and PING gets ${responds ? 'a response' : 'nothing'}`,
     };
   },
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { refusesNodes } from './redis-refuses.js';
+import { expectedFinding, suspect } from './expect.js';
+import { proveRedisRefusesWrites } from './redis-refuses.js';
 
 /**
  * Fault: the shared Redis accepts writes only while it has replicas, and has lost them. The lab, whose Redis has none, sets
@@ -14,6 +14,6 @@ export const redisLacksReplicas = defineFault({
   at: 'none',
   started: ({ lab }) => lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '1').then(() => undefined),
   undo: ({ lab }) => lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '0').then(() => undefined),
-  prove: ({ lab }) => refusesNodes(lab, 'NOREPLICAS'),
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'NOREPLICAS'),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { refusesNodes } from './redis-refuses.js';
+import { expectedFinding, suspect } from './expect.js';
+import { proveRedisRefusesWrites } from './redis-refuses.js';
 
 /**
  * Fault: after a failover the shared Redis is a read-only replica whose primary is gone. The lab makes it a replica of port 1, where
@@ -13,6 +13,6 @@ export const redisReadOnly = defineFault({
   at: 'none',
   started: ({ lab }) => lab.redis.command('REPLICAOF', '127.0.0.1', '1').then(() => undefined),
   undo: ({ lab }) => lab.redis.command('REPLICAOF', 'NO', 'ONE').then(() => undefined),
-  prove: ({ lab }) => refusesNodes(lab, 'READONLY'),
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'READONLY'),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -1,17 +1,17 @@
 import type { Lab, Proof } from '../lab.js';
-import { chatOn } from './observe/chat.js';
-import { countedByRedis } from './observe/redis-counters.js';
+import { sendUniqueChat } from './observe/chat.js';
+import { readRedisCounter } from './observe/redis-counters.js';
 
 /**
  * Proves that Redis refuses the nodes' writes: a chat succeeds, but the node's attempt to cache it raises Redis's counter of `error` (e.g.
  * `OOM`).
  */
-export async function refusesNodes(lab: Lab, error: string): Promise<Proof> {
+export async function proveRedisRefusesWrites(lab: Lab, error: string): Promise<Proof> {
   const [node] = lab.nodes;
   if (node === undefined) return { inForce: false, seen: 'the lab has no node' };
-  const before = await countedByRedis(lab, 'errorstats', error);
-  const { status } = await chatOn(lab, node);
-  const after = await countedByRedis(lab, 'errorstats', error);
+  const before = await readRedisCounter(lab, 'errorstats', error);
+  const { status } = await sendUniqueChat(lab, node);
+  const after = await readRedisCounter(lab, 'errorstats', error);
   return {
     inForce: status === 200 && after > before,
     seen: `a chat through ${node.spec.name} returns ${status}; meanwhile Redis refused ${after - before} commands with ${error}`,

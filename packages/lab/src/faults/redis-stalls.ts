@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { againAndAgain, type Repeated } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { countedByRedis } from './observe/redis-counters.js';
+import { expectedFinding, suspect } from './expect.js';
+import { readRedisCounter } from './observe/redis-counters.js';
 
 /** This is longer than the longest cycle of a stall and the gap after it. */
 const PROOF_DURATION_MS = 3_000;
@@ -11,7 +11,7 @@ const PROOF_DURATION_MS = 3_000;
  * Fault: the shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. The lab sends CLIENT PAUSE in a loop.
  * The proof shows that Redis's counter of that command rises.
  */
-export const redisStalls = defineFault<Repeated>({
+export const redisStalls = defineFault<BackgroundTask>({
   id: 'redis-stalls',
   title: 'the shared Redis stalls repeatedly',
   released: true,
@@ -19,14 +19,14 @@ export const redisStalls = defineFault<Repeated>({
   ranges: { stallMs: [250, 1_000], betweenMs: [200, 1_000] },
   starting: async ({ lab, drawn }) => {
     const stallMs = Math.round(drawn('stallMs'));
-    return againAndAgain(lab, stallMs + drawn('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
+    return repeatInBackground(lab, stallMs + drawn('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
   },
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
-    const before = await countedByRedis(lab, 'commandstats', 'client|pause');
+    const before = await readRedisCounter(lab, 'commandstats', 'client|pause');
     await sleep(PROOF_DURATION_MS);
-    const pauses = (await countedByRedis(lab, 'commandstats', 'client|pause')) - before;
+    const pauses = (await readRedisCounter(lab, 'commandstats', 'client|pause')) - before;
     return { inForce: pauses > 0, seen: `Redis counted ${pauses} pauses in ${PROOF_DURATION_MS} ms` };
   },
-  expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

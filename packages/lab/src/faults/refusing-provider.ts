@@ -1,13 +1,13 @@
 import type { Expected } from '../lab.js';
 import { defineFault, type Fault, type FaultRecord } from './define-fault.js';
 import { suspect } from './expect.js';
-import { nodesWithSpare } from './observe/covered.js';
+import { countNodesWithFallback } from './observe/covered.js';
 import { listens } from './observe/tcp.js';
-import { forgetCooldowns } from './provider-fault.js';
+import { clearProviderCooldown } from './provider-fault.js';
 
 interface RefusingProvider extends Required<Pick<FaultRecord<undefined>, 'id' | 'title' | 'setup'>> {
   /** Returns how many of the lab's nodes must have a fallback for the provider in a rotation. */
-  spared(nodes: number): number;
+  expectedNodesWithFallback(nodes: number): number;
   expect(provider: ReturnType<typeof suspect.provider>): Expected;
 }
 
@@ -15,7 +15,7 @@ interface RefusingProvider extends Required<Pick<FaultRecord<undefined>, 'id' | 
  * Defines a fault in which a provider refuses connections. `setup` decides whether its rotations have a fallback. The proof checks that
  * the provider's port is closed and counts the nodes that have one.
  */
-export function refusingProvider({ id, title, setup, spared, expect }: RefusingProvider): Fault {
+export function defineRefusingProviderFault({ id, title, setup, expectedNodesWithFallback, expect }: RefusingProvider): Fault {
   return defineFault({
     id,
     title,
@@ -28,13 +28,13 @@ export function refusingProvider({ id, title, setup, spared, expect }: RefusingP
     },
     async undo({ lab, place: target }) {
       await lab.upstreams.behave(target, { kind: 'answer' });
-      await forgetCooldowns(lab, target);
+      await clearProviderCooldown(lab, target);
     },
     async prove({ lab, place: target }) {
       const isOpen = await listens(lab.upstreams.endpoint(target));
-      const nodesWithFallback = await nodesWithSpare(lab, target);
+      const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
-        inForce: !isOpen && nodesWithFallback === spared(lab.nodes.length),
+        inForce: !isOpen && nodesWithFallback === expectedNodesWithFallback(lab.nodes.length),
         seen: `the port of ${target} is ${isOpen ? 'open' : 'closed'}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },

@@ -3,9 +3,9 @@ import type { NodeSetup } from '../files/node-files.js';
 import type { Lab } from '../lab.js';
 import { type LabSpec, routeOf, type SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect } from './expect.js';
-import { fileOf } from './observe/files.js';
-import { without, withoutProvider } from './setup-edits.js';
+import { expectedFinding, suspect } from './expect.js';
+import { readNodeFile } from './observe/files.js';
+import { withoutKey, withoutProvider } from './setup-edits.js';
 
 /** Where a route is defined: in one of the nodes' files, or in a user's row in MySQL. `of` is the kind of definition. */
 type RouteDefinition =
@@ -24,8 +24,8 @@ function findRouteDefinition(spec: LabSpec, target: string): RouteDefinition {
 }
 
 function withoutDefinition(setup: NodeSetup, { of, id }: RouteDefinition): NodeSetup {
-  if (of === 'autoselect') return { ...setup, autoselects: without(setup.autoselects, id) };
-  if (of === 'rotation') return { ...setup, rotations: without(setup.rotations, id) };
+  if (of === 'autoselect') return { ...setup, autoselects: withoutKey(setup.autoselects, id) };
+  if (of === 'rotation') return { ...setup, rotations: withoutKey(setup.rotations, id) };
   return of === 'provider' ? withoutProvider(setup, id) : setup;
 }
 
@@ -63,9 +63,9 @@ export const routeMissing = defineFault({
       const rows = await lab.mysql.root(`SELECT id FROM ${userProvidersTable(lab)} WHERE provider_id = ?`, [definition.id]);
       return { inForce: rows.length === 0, seen: `MySQL holds ${rows.length} rows of ${definition.id}` };
     }
-    const texts = await Promise.all(lab.nodes.map((node) => fileOf(node, definition.file)));
+    const texts = await Promise.all(lab.nodes.map((node) => readNodeFile(node, definition.file)));
     const nodesWithRoute = texts.filter((text) => text.includes(`"${definition.id}": {`)).length;
     return { inForce: nodesWithRoute === 0, seen: `${definition.file} holds ${definition.id} on ${nodesWithRoute} nodes` };
   },
-  expect: (spec, target) => expected(null, 'route', 'route-policy', suspect.route(spec, target)),
+  expect: (spec, target) => expectedFinding(null, 'route', 'route-policy', suspect.route(spec, target)),
 });

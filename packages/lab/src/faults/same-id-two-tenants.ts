@@ -3,8 +3,8 @@ import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity, SpecRoute } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { inShort } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { summarizeReply } from './observe/chat.js';
 
 interface Tenants {
   readonly route: SpecRoute;
@@ -73,8 +73,8 @@ export const sameIdTwoTenants = defineFault({
     const providerCalls = (await countAllProviderCalls(lab)) - callsBefore;
     return {
       inForce: response.status === 200 && providerCalls === 0,
-      seen: `for a prompt of the global rotation, ${user.id} gets ${inShort(response)}; ${providerCalls} requests reached a provider`,
+      seen: `for a prompt of the global rotation, ${user.id} gets ${summarizeReply(response)}; ${providerCalls} requests reached a provider`,
     };
   },
-  expect: (spec) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.route(spec, requireTenants(spec).route.id)),
+  expect: (spec) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.route(spec, requireTenants(spec).route.id)),
 });

@@ -1,9 +1,9 @@
 import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { forgetFile } from './fell-back.js';
-import { servesFromFile } from './observe/on-sqlite.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { stopAndDeleteSqlite } from './fell-back.js';
+import { proveUsesSqlite } from './observe/on-sqlite.js';
 
 /** Returns the operands of a GRANT that lets production's account see staging's schema. */
 function stagingGrant({ spec }: Lab): { readonly on: string; readonly account: string } {
@@ -29,7 +29,7 @@ export const schemaVisibleTwice = defineFault({
   async undo({ lab }) {
     const { on, account } = stagingGrant(lab);
     await lab.mysql.script(`REVOKE SELECT ON ${on} FROM ${account}`);
-    await forgetFile(lab.nodes);
+    await stopAndDeleteSqlite(lab.nodes);
   },
   async prove({ lab }) {
     const { account } = lab.spec.environments.production;
@@ -37,11 +37,11 @@ export const schemaVisibleTwice = defineFault({
     const seen: string[] = [`its account is granted ${granted.length} schemas`];
     let inForce = granted.length === 2;
     for (const node of lab.nodes) {
-      const proof = await servesFromFile(lab, node);
+      const proof = await proveUsesSqlite(lab, node);
       seen.push(proof.seen);
       inForce &&= proof.inForce;
     }
     return { inForce, seen: seen.join('; ') };
   },
-  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
+  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
 });

@@ -4,12 +4,12 @@ import type { AutoselectJson, NodeSetup, RotationJson } from '../files/node-file
 // An autoselect lets a model, its `selection_model`, choose the model for each request.
 
 /** Returns a copy of the record without that key. */
-export function without<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
+export function withoutKey<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).filter(([name]) => name !== key));
 }
 
 /** Returns a copy of the record with `change` applied to every value. */
-export function mapped<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {
+export function mapRecordValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
@@ -27,15 +27,15 @@ function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: 
 }
 
 /** Ensures that no autoselect uses the provider for its selection model. */
-export function selectionsAvoiding(setup: NodeSetup, provider: string): NodeSetup {
-  return { ...setup, autoselects: mapped(setup.autoselects, (autoselect) => withOtherSelector(autoselect, provider, setup)) };
+export function withoutSelectionsOn(setup: NodeSetup, provider: string): NodeSetup {
+  return { ...setup, autoselects: mapRecordValues(setup.autoselects, (autoselect) => withOtherSelector(autoselect, provider, setup)) };
 }
 
 /** Makes the provider the only member of each rotation that contains it. */
-export function rotationsAlone(setup: NodeSetup, provider: string): NodeSetup {
+export function withSoleRotationMember(setup: NodeSetup, provider: string): NodeSetup {
   return {
     ...setup,
-    rotations: mapped(setup.rotations, (rotation) => {
+    rotations: mapRecordValues(setup.rotations, (rotation) => {
       const alone = rotation.providers.filter((member) => member.provider_id === provider);
       return alone.length === 0 ? rotation : { ...rotation, providers: alone };
     }),
@@ -43,8 +43,8 @@ export function rotationsAlone(setup: NodeSetup, provider: string): NodeSetup {
 }
 
 /** Prepares a provider fault: no rotation has a fallback for the provider, and no autoselect needs it for its selection. */
-export function dependingOn(setup: NodeSetup, provider: string): NodeSetup {
-  return selectionsAvoiding(rotationsAlone(setup, provider), provider);
+export function withoutFallbackFor(setup: NodeSetup, provider: string): NodeSetup {
+  return withoutSelectionsOn(withSoleRotationMember(setup, provider), provider);
 }
 
 /** Removes the provider from providers, rotations and selection models. */
@@ -53,6 +53,10 @@ export function withoutProvider(setup: NodeSetup, provider: string): NodeSetup {
     ...rotation,
     providers: rotation.providers.filter((member) => member.provider_id !== provider),
   });
-  const reselected = selectionsAvoiding(setup, provider);
-  return { ...reselected, providers: without(reselected.providers, provider), rotations: mapped(reselected.rotations, withoutMember) };
+  const reselected = withoutSelectionsOn(setup, provider);
+  return {
+    ...reselected,
+    providers: withoutKey(reselected.providers, provider),
+    rotations: mapRecordValues(reselected.rotations, withoutMember),
+  };
 }

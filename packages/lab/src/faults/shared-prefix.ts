@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { inWords, keysWrittenBy } from './observe/response-keys.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
 
 /**
  * Fault: staging writes under production's key prefixes in the shared Redis, although the cluster file declares separate ones. The lab
@@ -27,7 +27,8 @@ export const sharedPrefix = defineFault({
   async prove({ lab }) {
     const keys = await keysWrittenBy(lab, lab.staging);
     const { responsePrefix } = lab.spec.environments.production;
-    return { inForce: keys.some((key) => key.startsWith(responsePrefix)), seen: `staging's node writes ${inWords(keys)}` };
+    return { inForce: keys.some((key) => key.startsWith(responsePrefix)), seen: `staging's node writes ${formatKeyList(keys)}` };
   },
-  expect: ({ environments }) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.environment(environments.staging.name)),
+  expect: ({ environments }) =>
+    expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.environment(environments.staging.name)),
 });

@@ -1,4 +1,4 @@
 import type { LabSpec } from '../spec/spec.js';
 
 /** Returns the delay that slow-component faults add: well above the routes' latency limit, but below the request timeout of 10 s. */
-export const slowMs = ({ maxLatencyMs }: LabSpec): number => maxLatencyMs + 1000;
+export const delayAboveLatencyLimitMs = ({ maxLatencyMs }: LabSpec): number => maxLatencyMs + 1000;

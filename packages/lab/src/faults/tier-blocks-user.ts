@@ -2,8 +2,8 @@ import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import { identityOf } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { inShort } from './observe/chat.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { summarizeReply } from './observe/chat.js';
 
 /** The id of the tier that AISBF gives to every new user. A node creates this tier at its first start. */
 const FREE_TIER_ID = 1;
@@ -44,8 +44,8 @@ export const tierBlocksUser = defineFault({
     const response = await send(`${lab.nodes[0]?.url}/api/u/${username}/nothing-of-that-name`, { token: lab.token(target) });
     return {
       inForce: row !== undefined && response.status === 500,
-      seen: `MySQL gives ${target} ${row === undefined ? 'no tier' : `the tier ${String(row['name'])}`}; a path that does not exist gets ${inShort(response)}`,
+      seen: `MySQL gives ${target} ${row === undefined ? 'no tier' : `the tier ${String(row['name'])}`}; a path that does not exist gets ${summarizeReply(response)}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

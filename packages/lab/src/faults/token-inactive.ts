@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 function setActive(lab: Lab, identity: string, active: 0 | 1): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
@@ -29,5 +29,5 @@ export const tokenInactive = defineFault({
     const active = Number(row?.['is_active']);
     return { inForce: active === 0, seen: `MySQL holds the token of ${target} with is_active ${active}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

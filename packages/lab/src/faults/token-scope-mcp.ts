@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 function setScope(lab: Lab, identity: string, scope: string): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
@@ -25,5 +25,5 @@ export const tokenScopeMcp = defineFault({
     const scope = String(row?.['scope']);
     return { inForce: scope === 'mcp', seen: `MySQL holds the token of ${target} with the scope ${scope}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

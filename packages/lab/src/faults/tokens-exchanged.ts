@@ -1,7 +1,7 @@
 import { identityOf, type LabSpec } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { declared, editIdentity } from './edit-identity.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
 
@@ -22,14 +22,16 @@ export const tokensExchanged = defineFault({
   at: 'user',
   targets: (spec) => (userIds(spec).length > 1 ? userIds(spec) : []),
   cluster(document, { lab, place: target }) {
-    const [first, second] = [target, partnerOf(lab.spec, target)].map((id) => declared(document, identityOf(lab.spec, id).name));
+    const [first, second] = [target, partnerOf(lab.spec, target)].map((id) =>
+      findDeclaredIdentity(document, identityOf(lab.spec, id).name),
+    );
     if (first === undefined || second === undefined) return document;
     const halfSwapped = editIdentity(document, first.id, (identity) => ({ ...identity, token: second.token }));
     return editIdentity(halfSwapped, second.id, (identity) => ({ ...identity, token: first.token }));
   },
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const { username, token } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
+    const { username, token } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const [row] = await lab.mysql.root(
       `SELECT u.username FROM ${schema}.user_api_tokens t JOIN ${schema}.users u ON u.id = t.user_id WHERE t.token = ?`,
       // The cluster file holds `${NAME}`, a reference to an environment variable.
@@ -40,7 +42,7 @@ export const tokensExchanged = defineFault({
     return { inForce: isPartner && owner !== username, seen: `the cluster file gives ${username} a token of ${owner}` };
   },
   expect: (spec, target) =>
-    expected(
+    expectedFinding(
       symptoms.tokenWorksHereNotThere,
       'auth',
       'credentials',

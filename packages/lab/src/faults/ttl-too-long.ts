@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { keysWrittenBy } from './observe/response-keys.js';
 
 /** The lab's cluster file allows at most 15 minutes. */
@@ -27,5 +27,5 @@ export const ttlTooLong = defineFault({
       seen: `new entries of the nodes live ${ttls.join(', ')} s`,
     };
   },
-  expect: () => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.setting('response_cache.ttl')),
+  expect: () => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.setting('response_cache.ttl')),
 });

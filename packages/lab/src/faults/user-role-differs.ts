@@ -1,7 +1,7 @@
 import type { Lab } from '../lab.js';
 import { identityOf, type LabSpec } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const declaredRole = (spec: LabSpec, identity: string): 'user' | 'admin' => identityOf(spec, identity).role ?? 'user';
 const otherRole = (spec: LabSpec, identity: string): 'user' | 'admin' => (declaredRole(spec, identity) === 'admin' ? 'user' : 'admin');
@@ -36,5 +36,5 @@ export const userRoleDiffers = defineFault({
     const role = String(row?.['role']);
     return { inForce: role === otherRole(lab.spec, target), seen: `MySQL holds ${target} with the role ${role}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

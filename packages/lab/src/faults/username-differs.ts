@@ -1,7 +1,7 @@
 import { identityOf } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { declared, editIdentity } from './edit-identity.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 
 /** Toggles the case of the first letter. */
 function otherSpelling(username: string): string {
@@ -25,10 +25,10 @@ export const usernameDiffers = defineFault({
     })),
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const { username } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
+    const { username } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT username FROM ${schema}.users WHERE LOWER(username) = LOWER(?)`, [username ?? '']);
     const storedName = String(rows[0]?.['username']);
     return { inForce: rows.length === 1 && storedName !== username, seen: `MySQL holds ${storedName}, the cluster file says ${username}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

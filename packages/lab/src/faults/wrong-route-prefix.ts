@@ -1,9 +1,9 @@
 import type { ClusterIdentity } from '../files/cluster-document.js';
 import { identityOf } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
-import { declared, editIdentity } from './edit-identity.js';
-import { expected, suspect, symptoms } from './expect.js';
-import { fileOf } from './observe/files.js';
+import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
+import { readNodeFile } from './observe/files.js';
 
 /** Declares a global identity as a user, or the reverse. */
 function withOppositeKind({ id, kind, harness, token }: ClusterIdentity): ClusterIdentity {
@@ -24,14 +24,14 @@ export const wrongRoutePrefix = defineFault({
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
     const token = lab.token(target);
-    const { kind } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
+    const { kind } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT id FROM ${schema}.user_api_tokens WHERE token = ?`, [token]);
-    const files = await Promise.all(lab.nodes.map((node) => fileOf(node, 'aisbf.json')));
+    const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
     const isGlobalToken = files.some((file) => file.includes(token));
     return {
       inForce: kind === 'global' ? rows.length === 1 && !isGlobalToken : rows.length === 0 && isGlobalToken,
       seen: `the cluster file says ${kind}; MySQL holds ${rows.length} such tokens, aisbf.json ${isGlobalToken ? 'lists' : 'does not list'} it`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { disguise } from '../spec/disguise.js';
+import { randomizeNames } from '../spec/disguise.js';
 import { labSpec } from '../spec/lab-spec.js';
 import { clusterDocument, clusterEnv, clusterText } from './cluster-document.js';
 import { makeSecrets } from './secrets.js';
@@ -39,7 +39,7 @@ describe('the cluster file', () => {
   });
 
   it('uses only the new names in a lab with random names', () => {
-    const text = clusterText(clusterDocument(disguise(spec, 3), addresses));
+    const text = clusterText(clusterDocument(randomizeNames(spec, 3), addresses));
     for (const name of ['aisbf-1', 'alice\n', 'ops', 'direct-alpha', 'support-private\n']) expect(text).not.toContain(`id: ${name}`);
     expect(text).toContain('http://127.0.0.1:1002');
   });

@@ -13,7 +13,7 @@ import { startMariadb } from '../stores/mariadb.js';
 import { startRedis } from '../stores/redis.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
-import { surroundNode } from './native-surroundings.js';
+import { setUpNativeNode } from './native-surroundings.js';
 
 const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
 
@@ -37,7 +37,7 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
     startUpstreams(warden, upstreamNames(spec)),
   ]);
   const shared = { spec, secrets, kind, warden, mysql: mysql.endpoint, redis: redis.endpoint, upstreams };
-  const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => surroundNode(node, shared)));
+  const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => setUpNativeNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
   const nodeUpstreams = balancerUpstreams(spec, nodes, '127.0.0.1');
   const proxy = await startBalancer({ upstreams: nodeUpstreams, ...omitUndefined({ header: plan.upstreamHeader }) });
@@ -60,7 +60,7 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
     nodes,
     staging,
     balancer,
-    closing: [proxy],
+    serversToClose: [proxy],
     async secondMysql(node, name) {
       const server = await startMariadb(warden, { name });
       const wire = await startWire({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });

@@ -13,7 +13,7 @@ import { hostsOf } from '../upstreams/upstream-hosts.js';
 import { createNativeNode, homeOf } from './native-node.js';
 
 /** The components that all nodes of a native lab share. */
-export interface Shared {
+export interface NativeShared {
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly kind: NodeKind;
@@ -24,7 +24,7 @@ export interface Shared {
 }
 
 /** Creates a native node with its TCP proxies ("wires"), its outbound HTTP proxy and its configuration. It does not start the node. */
-export async function surroundNode(node: SpecNode, shared: Shared): Promise<LabNode> {
+export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Promise<LabNode> {
   const { spec, secrets, kind, warden } = shared;
   // The port stays reserved for the life of the lab, so that no other process takes it while the node is down.
   const hold = await holdPort();

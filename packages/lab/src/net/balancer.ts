@@ -2,7 +2,7 @@ import type { RequestListener } from 'node:http';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { send } from '../send.js';
 import type { Endpoint } from './endpoint.js';
-import { behindHop, type Hop } from './hop.js';
+import { type Hop, withHop } from './hop.js';
 import { badGateway, makeForward } from './http-proxy.js';
 import { listenOnLoopback } from './http-server.js';
 
@@ -82,7 +82,7 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
   const getMiddleware = (): Hop | undefined => middleware;
-  const { port, close } = await listenOnLoopback(behindHop(balance, getMiddleware, () => listeningPort));
+  const { port, close } = await listenOnLoopback(withHop(balance, getMiddleware, () => listeningPort));
   listeningPort = port;
 
   async function check(path: string, series: object): Promise<void> {

@@ -18,7 +18,7 @@ export type SendOn = (request: Passed) => Promise<IncomingMessage>;
 export type Hop = (request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn) => boolean;
 
 /** Reads a request with its whole body. */
-export async function wholeOf(request: IncomingMessage): Promise<Passed> {
+export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
   const { method = 'GET', url = '/', headers } = request;
   return { method, url, headers, body: await buffer(request) };
 }
@@ -27,7 +27,7 @@ export async function wholeOf(request: IncomingMessage): Promise<Passed> {
  * Puts a middleware in front of the balancer's listener. Requests that the middleware sends come back to the same port with a marker
  * header, which makes them bypass it.
  */
-export function behindHop(balance: RequestListener, hop: () => Hop | undefined, port: () => number): RequestListener {
+export function withHop(balance: RequestListener, hop: () => Hop | undefined, port: () => number): RequestListener {
   const markerHeader = `x-${randomUUID()}`;
   const sendToBalancer: SendOn = ({ method, url, headers, body }) =>
     new Promise((resolve, reject) => {

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { type Hop, type SendOn, wholeOf } from './hop.js';
+import { bufferRequest, type Hop, type SendOn } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
-export interface Keeping {
+export interface CachingOptions {
   /** A response is cached once its URL has been requested this many times. */
   readonly afterUses: number;
   /** How long a cached response is served. */
@@ -17,7 +17,7 @@ interface CachedResponse {
 }
 
 /** A balancer middleware that caches GET responses by URL alone. It ignores tokens, so one client can receive another's response. */
-export function keepingHop({ afterUses, forMs }: Keeping): Hop {
+export function cachingHop({ afterUses, forMs }: CachingOptions): Hop {
   const cache = new Map<string, CachedResponse>();
   const uses = new Map<string, number>();
 
@@ -29,7 +29,7 @@ export function keepingHop({ afterUses, forMs }: Keeping): Hop {
       response.writeHead(200, { ...cached.headers, age }).end(cached.body);
       return;
     }
-    const received = await sendToBalancer(await wholeOf(request));
+    const received = await sendToBalancer(await bufferRequest(request));
     const { 'transfer-encoding': _chunked, connection: _connection, 'keep-alive': _keepAlive, ...headers } = received.headers;
     const body = await buffer(received);
     const status = received.statusCode ?? 502;

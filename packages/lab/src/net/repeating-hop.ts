@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
-import { type Hop, type SendOn, wholeOf } from './hop.js';
+import { bufferRequest, type Hop, type SendOn } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
 /** Sends the faster of the 2 responses to the client and discards the other. Both requests are still executed. */
 async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn, afterMs: number): Promise<void> {
-  const buffered = await wholeOf(request);
+  const buffered = await bufferRequest(request);
   const first = sendToBalancer(buffered);
   let timer: NodeJS.Timeout | undefined;
   const second = new Promise<IncomingMessage>((resolve, reject) => {

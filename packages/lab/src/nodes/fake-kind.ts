@@ -3,9 +3,9 @@ import { startChild } from '../process/child.js';
 import { fakeScript } from '../process/package-files.js';
 import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
-import type { ContainedStart, NodeKind } from './node-kind.js';
+import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 
-function scriptAndArgs(node: ContainedStart, repair: boolean): readonly string[] {
+function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
   return [
     fakeScript('node/main.js'),
     '--port',

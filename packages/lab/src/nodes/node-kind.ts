@@ -21,10 +21,10 @@ export interface NodeStart {
 }
 
 /** The settings for starting a node in a container. */
-export type ContainedStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
+export type ContainerNodeStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
 
 /** How a node's container is started. */
-export interface ContainedLaunch {
+export interface ContainerLaunch {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** The host paths to mount, read-only and at the same paths. */
@@ -45,5 +45,5 @@ export interface NodeKind {
   /** Selects the image for the nodes' containers. */
   readonly imageRole: 'node' | 'aisbf';
   /** Returns the command, environment and mounts that start a node in a container. */
-  contained(node: ContainedStart): Promise<ContainedLaunch>;
+  contained(node: ContainerNodeStart): Promise<ContainerLaunch>;
 }

@@ -1,5 +1,5 @@
 import { startChild } from '../process/child.js';
-import { containedLaunch, type LaunchOptions, launchOf } from '../real/launch.js';
+import { containerLaunchOf, type LaunchOptions, launchOf } from '../real/launch.js';
 import { installed } from '../real/places.js';
 import { realTables } from '../real/tables.js';
 import { send } from '../send.js';
@@ -35,7 +35,7 @@ export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
     async contained(node) {
       const installation = installed(node.release);
       if (installation !== true) throw new Error(`Failed to start ${node.id}: ${installation}.`);
-      return { ...containedLaunch(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
+      return { ...containerLaunchOf(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
     },
   };
 }

@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 
 /** Picks the advice for an error message: `inRepository` can name the repository's scripts, which an installed package lacks. */
-export const byScript = (inRepository: string, inPackage: string): string =>
+export const chooseAdvice = (inRepository: string, inPackage: string): string =>
   /[\\/]node_modules[\\/]/.test(import.meta.dirname) ? inPackage : inRepository;
 
 function requireBuilt(script: string): string {
   if (!existsSync(script)) {
-    const remedy = byScript('run npm run build', 'reinstall aisbf-check-lab');
+    const remedy = chooseAdvice('run npm run build', 'reinstall aisbf-check-lab');
     throw new Error(`Failed to find ${script}: the package is not built. Please ${remedy}.`);
   }
   return script;

@@ -5,7 +5,7 @@ import process from 'node:process';
 import { execa } from 'execa';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { findPython } from './find-python.js';
-import { type Places, places, requirementsFile, TOKENIZER_FILE } from './places.js';
+import { type InstallPaths, places, requirementsFile, TOKENIZER_FILE } from './places.js';
 
 export interface InstallOptions {
   /** The versions to install. The default is the lab's default release. */
@@ -50,7 +50,7 @@ async function buildAtomically(target: string, build: (draft: string) => Promise
   }
 }
 
-async function installEnvironment(paths: Places, log: (line: string) => void): Promise<void> {
+async function installEnvironment(paths: InstallPaths, log: (line: string) => void): Promise<void> {
   const base = await findPython(log);
   await buildAtomically(paths.environment, async (draft) => {
     const python = join(draft, 'bin', 'python');
@@ -68,7 +68,7 @@ async function installEnvironment(paths: Places, log: (line: string) => void): P
   });
 }
 
-async function installRelease(paths: Places, version: string, log: (line: string) => void): Promise<void> {
+async function installRelease(paths: InstallPaths, version: string, log: (line: string) => void): Promise<void> {
   log(`installing AISBF ${version}`);
   await buildAtomically(paths.release(version), async (draft) => {
     const pip = ['-m', 'pip', 'install', '-q', '--no-input', '--no-deps', '--no-compile', '--target', draft, `aisbf==${version}`];

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
-import type { ContainedLaunch, ContainedStart, NodeStart } from '../nodes/node-kind.js';
+import type { ContainerLaunch, ContainerNodeStart, NodeStart } from '../nodes/node-kind.js';
 import { findBinary } from '../stores/find-binary.js';
 import { launcherFile, places } from './places.js';
 
@@ -72,7 +72,7 @@ export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Prom
  * Returns the command that starts a released node in a container. The image supplies only Python, in the version of the virtual environment;
  * the packages are mounted read-only from the host. `--unprivileged` hides that the node is root, so that it logs below HOME.
  */
-export function containedLaunch(node: ContainedStart, { repair }: LaunchOptions): Omit<ContainedLaunch, 'readyTimeoutMs'> {
+export function containerLaunchOf(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
   const { environment: installed, packages, tokenizers, share, release } = places();
   const switches = ['--unprivileged', ...(repair ? ['--repair'] : [])];
   return {

@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import { byScript, dockerPath } from '../process/package-files.js';
+import { chooseAdvice, dockerPath } from '../process/package-files.js';
 import { cacheFolder } from './cache-folder.js';
 
 /** tiktoken looks a tokenizer file up by the SHA-1 of the address it would download it from. */
 export const TOKENIZER_FILE = '9b5ad71b2ce5302211f9c61530b329a4922fc6a4';
 
 /** The paths of the installed AISBF releases. Each folder is built under a temporary name and renamed, so one that exists is complete. */
-export interface Places {
+export interface InstallPaths {
   readonly cache: string;
   /** The Python virtual environment. Each set of requirements has its own. */
   readonly environment: string;
@@ -33,7 +33,7 @@ function packagesOf(environment: string): string {
 }
 
 /** Returns the install paths inside the cache folder, whether or not they exist. */
-export function places(): Places {
+export function places(): InstallPaths {
   const cache = join(cacheFolder(), 'real');
   const hash = createHash('sha256').update(readFileSync(requirementsFile())).digest('hex').slice(0, 12);
   const environment = join(cache, `environment-${hash}`);
@@ -54,5 +54,5 @@ export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
-  return `released AISBF ${version} is not installed. Please run ${byScript('npm run setup -- --real', 'aisbf-check lab --install')}${releaseOption}`;
+  return `released AISBF ${version} is not installed. Please run ${chooseAdvice('npm run setup -- --real', 'aisbf-check lab --install')}${releaseOption}`;
 }

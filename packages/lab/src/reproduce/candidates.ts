@@ -6,7 +6,7 @@ import type { LabSpec } from '../spec/spec.js';
 import { faultTraces } from './fault-traces.js';
 
 /** The symptoms of a recorded run, which a fault should explain. */
-export interface Wanted {
+export interface RecordedSymptoms {
   /** If omitted, faults are matched only by what failed and where. */
   readonly findings?: readonly Finding[];
   readonly suspects: readonly (readonly Suspect[])[];
@@ -33,7 +33,7 @@ function jaccardIndex(left: readonly string[], right: readonly string[]): number
 /** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
-function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: Wanted): number {
+function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: RecordedSymptoms): number {
   const trace = faultTraces[fault.id] ?? { findings: [], failures: [] };
   const matchesFinding = findings.some((finding) => trace.findings.includes(finding.id));
   const expectedSuspects = suspectsName(fault.expect(spec, target).culprits);
@@ -45,7 +45,7 @@ function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], 
 }
 
 /** Rates from 0 to 1 how well a fault's expected symptom, layer and fix match a finding. It ranks faults that have no recorded trace. */
-function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: Wanted): number {
+function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: RecordedSymptoms): number {
   const expected = fault.expect(spec, target);
   const comparisons = findings.map(({ symptom, layer, fix }) => [
     symptom === expected.symptom,
@@ -62,7 +62,7 @@ const LIKELY_WEIGHT = WEIGHTS.suspects + WEIGHTS.failures / 2;
 
 /** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
 export function candidatesFor(
-  symptoms: Wanted,
+  symptoms: RecordedSymptoms,
   spec: LabSpec,
   { engine, nodeKind }: { readonly engine: EngineName; readonly nodeKind: NodeKindName },
 ): readonly Candidate[] {

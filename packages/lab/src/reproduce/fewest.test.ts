@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fewest } from './fewest.js';
+import { minimalSubset } from './fewest.js';
 
 const items = Array.from({ length: 16 }, (_, at) => at);
 
@@ -10,7 +10,7 @@ test.each([
   ['three', [0, 7, 8]],
 ])('finds the minimal subset: %s', async (_, needed) => {
   const tried: number[] = [];
-  const found = await fewest(items, async (some) => {
+  const found = await minimalSubset(items, async (some) => {
     tried.push(some.length);
     return needed.every((item) => some.includes(item));
   });

@@ -12,7 +12,7 @@ const without = <T>(items: readonly T[], part: readonly T[]): readonly T[] => it
  *
  * @param isEnough tests whether a subset is sufficient; the full list must be
  */
-export async function fewest<T>(items: readonly T[], isEnough: (items: readonly T[]) => Promise<boolean>): Promise<readonly T[]> {
+export async function minimalSubset<T>(items: readonly T[], isEnough: (items: readonly T[]) => Promise<boolean>): Promise<readonly T[]> {
   if (items.length === 0 || (await isEnough([]))) return [];
   let remaining = items;
   let chunkCount = 2;

@@ -2,7 +2,7 @@ import { type Finding, fingerprintOf } from 'aisbf-check';
 import { narrow } from '../spec/narrow.js';
 import type { LabSpec } from '../spec/spec.js';
 import { startLab } from '../start-lab.js';
-import { fewest } from './fewest.js';
+import { minimalSubset } from './fewest.js';
 import { findingsOf } from './findings-of.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { SearchOptions } from './search.js';
@@ -47,7 +47,7 @@ export async function minimise(
     }
   };
   const reduce = async (label: string, ids: readonly string[], isEnough: (subset: readonly string[]) => Promise<boolean>) => {
-    const needed = await fewest(ids, isEnough);
+    const needed = await minimalSubset(ids, isEnough);
     if (needed.length < ids.length) onStep(`${needed.length} of ${ids.length} ${label}`);
     return needed;
   };

@@ -4,8 +4,8 @@ import type { Lab } from '../lab.js';
 import type { EngineName, LabOptions, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { checkLab } from '../score/diagnose-lab.js';
-import { StandingLab } from '../score/standing-lab.js';
-import { type Candidate, candidatesFor, type Wanted } from './candidates.js';
+import { ReusableLab } from '../score/standing-lab.js';
+import { type Candidate, candidatesFor, type RecordedSymptoms } from './candidates.js';
 import { findingsOf } from './findings-of.js';
 import { differencesOf, type Likeness, likenessOf } from './likeness.js';
 import type { RecordedShape } from './recorded-shape.js';
@@ -49,7 +49,7 @@ function mainFindings({ findings }: Document): readonly Finding[] {
 
 const signatureOf = (document: Document): string => mainFindings(document).map(fingerprintOf).toSorted().join('\n');
 
-function symptomsOf({ view, document }: Assessment, byFinding: boolean): Wanted {
+function symptomsOf({ view, document }: Assessment, byFinding: boolean): RecordedSymptoms {
   const findings = mainFindings(document);
   return {
     ...(byFinding ? { findings } : {}),
@@ -132,7 +132,7 @@ export async function searchFaults(
   const { engine, nodeKind, withinMs, byFinding = true } = options;
   const candidates = candidatesFor(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
   const labOptions: LabOptions = { shape: { spec, undeclared }, upstreamHeader, engine, nodeKind };
-  await using reusableLab = new StandingLab(labOptions);
+  await using reusableLab = new ReusableLab(labOptions);
   const endsAt = performance.now() + withinMs;
   const trials: Trial[] = [];
   const maxFaults = Math.max(1, mainFindings(recorded.document).length);

@@ -6,7 +6,7 @@ import { LabUsageError } from '../errors.js';
 import type { Expected } from '../lab.js';
 import type { FaultCase } from './case.js';
 
-export const keptShape = z.object({
+export const storedFaultSchema = z.object({
   id: z.string(),
   place: z.string(),
   expected: z.object({
@@ -21,7 +21,7 @@ export const keptShape = z.object({
 const EXPECTED_SUFFIX = '.expected.json';
 
 /** A fault case that `score --records` has stored: the fault, its target (`place`), the expected finding and the run record. */
-export interface KeptFault {
+export interface StoredFault {
   readonly id: string;
   readonly place: string;
   readonly expected: Expected;
@@ -29,7 +29,7 @@ export interface KeptFault {
 }
 
 /** Writes a fault's expected finding into the folder, and returns the path for its run record. */
-export async function keepFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
+export async function storeFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
   const parts = [id, target.replaceAll('/', '+'), seed ?? ''].filter((part) => part !== '');
   const name = join(folder, parts.join('@'));
   await mkdir(folder, { recursive: true });
@@ -41,7 +41,7 @@ export async function keepFault(folder: string, { id, place: target, seed }: Fau
  * Reads the stored faults of a folder one at a time, because records are large.
  * @throws LabUsageError if the folder has none
  */
-export async function* keptFaults(folder: string): AsyncIterable<KeptFault> {
+export async function* readStoredFaults(folder: string): AsyncIterable<StoredFault> {
   const files = await readdir(folder).catch((): readonly string[] => []);
   const names = files.filter((file) => file.endsWith(EXPECTED_SUFFIX)).toSorted();
   if (names.length === 0)
@@ -54,6 +54,6 @@ export async function* keptFaults(folder: string): AsyncIterable<KeptFault> {
     if (!files.includes(record)) continue;
     const run = await readRecord(join(folder, record));
     // A run that was killed is incomplete, so it is skipped.
-    if (run.ended !== undefined) yield { ...keptShape.parse(JSON.parse(await readFile(join(folder, name), 'utf8'))), record: run };
+    if (run.ended !== undefined) yield { ...storedFaultSchema.parse(JSON.parse(await readFile(join(folder, name), 'utf8'))), record: run };
   }
 }

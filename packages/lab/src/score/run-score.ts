@@ -7,7 +7,7 @@ import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 import { notTried, scoreFault } from './score-fault.js';
 import { scoreHealthy } from './score-healthy.js';
-import { StandingLab } from './standing-lab.js';
+import { ReusableLab } from './standing-lab.js';
 
 export interface Score {
   readonly faults: readonly FaultOutcome[];
@@ -21,7 +21,7 @@ export interface ScoreProgress {
 }
 
 /** Processes items from the front of a queue until it is empty or the signal aborts. Several workers can share one queue. */
-export async function work<T>(queue: T[], signal: AbortSignal | undefined, handle: (item: T) => Promise<void>): Promise<void> {
+export async function drainQueue<T>(queue: T[], signal: AbortSignal | undefined, handle: (item: T) => Promise<void>): Promise<void> {
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     if (signal?.aborted === true) return;
     await handle(next);
@@ -36,7 +36,7 @@ function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOpt
 const maxSlowLabs = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
 
 /** Whether the diagnosis of this fault mostly waits. */
-export const waits = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
+export const isSlowFault = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
 
 /** Runs the fault cases and then the healthy ones. Each worker reuses one lab with its own random names. The signal stops it early. */
 export async function runScore(options: ScoreOptions, progress: ScoreProgress, signal?: AbortSignal): Promise<Score> {
@@ -46,14 +46,14 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
   const faults: FaultOutcome[] = [];
   const healthy: HealthyOutcome[] = [];
   const numberedFaults = cases.map((fault, position) => ({ fault, position }));
-  const slowQueue = numberedFaults.filter(({ fault }) => waits(fault));
-  const faultQueue = numberedFaults.filter(({ fault }) => !waits(fault));
+  const slowQueue = numberedFaults.filter(({ fault }) => isSlowFault(fault));
+  const faultQueue = numberedFaults.filter(({ fault }) => !isSlowFault(fault));
   const healthyQueue = healthyLabs.map((healthyCase, position) => ({ healthyCase, position }));
 
   async function runFaults(queue: typeof numberedFaults, workerIndex: number): Promise<void> {
     const defaultLab = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + workerIndex } };
-    await using reusableLab = new StandingLab(defaultLab);
-    await work(queue, signal, async ({ fault, position }) => {
+    await using reusableLab = new ReusableLab(defaultLab);
+    await drainQueue(queue, signal, async ({ fault, position }) => {
       const outcome = await (fault.size === undefined
         ? scoreInReusedLab(reusableLab, fault, options)
         : scoreInNewLab({ ...defaultLab, ...fault.size }, fault, options));
@@ -64,7 +64,7 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
 
   async function runWorker(workerIndex: number): Promise<void> {
     await runFaults(faultQueue, workerIndex);
-    await work(healthyQueue, signal, async ({ healthyCase, position }) => {
+    await drainQueue(healthyQueue, signal, async ({ healthyCase, position }) => {
       const { records, otherClients, completions } = options;
       const record = records === undefined ? undefined : join(records, `healthy@${position + 1}.ndjson`);
       const outcome = await scoreHealthy(healthyCase, labOptions(options), { record, otherClients, completions });
@@ -90,7 +90,7 @@ async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOp
   }
 }
 
-async function scoreInReusedLab(reusableLab: StandingLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
+async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
     const outcome = await scoreFault(await reusableLab.get(), fault, options);
     if (!outcome.healed) await reusableLab.drop();

@@ -6,7 +6,7 @@ import { seededRandom } from '../spec/seeded-random.js';
 import type { FaultCase, FaultOutcome } from './case.js';
 import { diagnoseLab } from './diagnose-lab.js';
 import { judgeFault } from './judge-fault.js';
-import { keepFault } from './kept-faults.js';
+import { storeFault } from './kept-faults.js';
 import type { ScoreOptions } from './plan.js';
 
 const MISSED = {
@@ -55,7 +55,7 @@ export async function scoreFault(
   let outcome: FaultOutcome = { ...faultCase, ...MISSED, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
     await withFaults([targeted], async () => {
-      const record = records === undefined ? undefined : await keepFault(records, fault, targeted.expected);
+      const record = records === undefined ? undefined : await storeFault(records, fault, targeted.expected);
       const document = await diagnoseLab(lab, { record, otherClients, completions });
       outcome = { ...outcome, ...judgeFault(document, targeted.expected), inForce: true };
     });

@@ -4,7 +4,7 @@ import { proveReady } from '../ready.js';
 import { startLab } from '../start-lab.js';
 
 /** A lab that is reused for many faults. It is replaced when a fault leaves it unhealthy. */
-export class StandingLab implements AsyncDisposable {
+export class ReusableLab implements AsyncDisposable {
   readonly options: LabOptions;
   #lab: Lab | undefined;
 

@@ -1,6 +1,6 @@
 import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-check';
 import { type JudgedComponent, judgeComponent } from './judge-component.js';
-import { type KeptFault, keptFaults } from './kept-faults.js';
+import { readStoredFaults, type StoredFault } from './kept-faults.js';
 
 /** The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates. */
 export interface UnforeseenOutcome extends JudgedComponent {
@@ -12,11 +12,11 @@ export interface UnforeseenOutcome extends JudgedComponent {
   readonly found: readonly string[];
 }
 
-const assessWith = ({ record }: KeptFault, rules: readonly Rule[]) =>
+const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
   assess(record, allChecks, { now: new Date(record.started.at), rules });
 
 /** Picks the findings that belong to this fault: those that name the right component, or all if none does. */
-function findingsOfFault(findings: readonly Finding[], { expected }: KeptFault): readonly Finding[] {
+function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault): readonly Finding[] {
   const right = findings.filter((finding) => judgeComponent([finding], expected).named);
   return right.length > 0 ? right : findings;
 }
@@ -28,8 +28,8 @@ function findingsOfFault(findings: readonly Finding[], { expected }: KeptFault):
 export async function* scoreWithoutSignature(folder: string): AsyncIterable<UnforeseenOutcome> {
   const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
   const findingIdsByFault = new Map<string, readonly string[]>();
-  const nameOf = ({ id, place: target }: KeptFault): string => `${id}:${target}`;
-  for await (const fault of keptFaults(folder)) {
+  const nameOf = ({ id, place: target }: StoredFault): string => `${id}:${target}`;
+  for await (const fault of readStoredFaults(folder)) {
     const { view, document } = assessWith(fault, allRules);
     for (const [rule, ids] of findingIdsByRule) for (const { finding } of rule.propose(view)) ids.add(finding.id);
     findingIdsByFault.set(
@@ -37,7 +37,7 @@ export async function* scoreWithoutSignature(folder: string): AsyncIterable<Unfo
       findingsOfFault(document.findings, fault).map(({ id }) => id),
     );
   }
-  for await (const fault of keptFaults(folder)) {
+  for await (const fault of readStoredFaults(folder)) {
     const ids = findingIdsByFault.get(nameOf(fault)) ?? [];
     const ownRules = allRules.filter((rule) => ids.some((id) => findingIdsByRule.get(rule)?.has(id)));
     const enabledRules = { own: allRules.filter((rule) => !ownRules.includes(rule)), all: [] };

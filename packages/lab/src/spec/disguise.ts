@@ -26,7 +26,7 @@ function createNameGenerator(random: () => number): () => string {
 /**
  * Gives a lab's nodes, identities, usernames and routes random names and a random order. Their ids stay, so faults keep their targets.
  */
-export function disguise(spec: LabSpec, seed: number): LabSpec {
+export function randomizeNames(spec: LabSpec, seed: number): LabSpec {
   const random = seededRandom(seed);
   const nextName = createNameGenerator(random);
   return {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { specFor } from '../start-lab.js';
-import { disguise } from './disguise.js';
+import { randomizeNames } from './disguise.js';
 import { labSpec } from './lab-spec.js';
 
 const spec = labSpec({ nodes: 3 });
@@ -52,12 +52,12 @@ describe('the default lab cluster', () => {
 
 describe('a cluster with random names', () => {
   it('is determined by its seed', () => {
-    expect(disguise(spec, 7)).toEqual(disguise(spec, 7));
-    expect(disguise(spec, 7)).not.toEqual(disguise(spec, 8));
+    expect(randomizeNames(spec, 7)).toEqual(randomizeNames(spec, 7));
+    expect(randomizeNames(spec, 7)).not.toEqual(randomizeNames(spec, 8));
   });
 
   it('renames nodes, identities, usernames and routes and leaves the canonical ids', () => {
-    const other = disguise(spec, 7);
+    const other = randomizeNames(spec, 7);
     for (const list of ['nodes', 'identities', 'routes'] as const) {
       expect(other[list].map(({ id }) => id)).toEqual(spec[list].map(({ id }) => id));
       const names = other[list].map(({ name }) => name);

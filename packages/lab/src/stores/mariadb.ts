@@ -53,7 +53,7 @@ export async function startMariadb(warden: Warden, options: MariadbOptions): Pro
   await mkdir(join(folder, 'tmp'), { recursive: true });
   await copyTemplate(await dataTemplate(program, warden.dir), dataDir);
 
-  const { root, script, answers: isUp } = queryAsRoot(name, () => ({ socketPath }));
+  const { root, script, ping: isUp } = queryAsRoot(name, () => ({ socketPath }));
   const startServer = () =>
     startChild({
       name,

@@ -10,7 +10,7 @@ export interface MysqlRoot {
   /** Runs several statements. */
   script(sql: string): Promise<void>;
   /** Resolves with true if the server responds, and rejects otherwise. */
-  answers(): Promise<boolean>;
+  ping(): Promise<boolean>;
 }
 
 /**
@@ -46,6 +46,6 @@ export function queryAsRoot(name: string, connectionOptions: () => ConnectionOpt
         return list.filter(isRow);
       }),
     script: (sql) => asRoot(async (connection) => void (await connection.query({ sql, timeout: QUERY_TIMEOUT_MS }))),
-    answers: () => asRoot((connection) => connection.query('SELECT 1')).then(() => true),
+    ping: () => asRoot((connection) => connection.query('SELECT 1')).then(() => true),
   };
 }

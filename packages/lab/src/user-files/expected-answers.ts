@@ -39,7 +39,7 @@ function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[]
 }
 
 /** Builds a script for the fake providers that returns what the specs and routes expect, wherever an expectation implies a response. */
-export function expectedAnswers({ specs = [], routes }: Cluster): readonly ScriptRule[] {
+export function expectedResponses({ specs = [], routes }: Cluster): readonly ScriptRule[] {
   const specRules = specCalls(specs).flatMap((call) => (call.shouldSucceed ? rulesFor(call) : []));
   const routeRules = routes.flatMap(({ expect: { prompt, content } }) => {
     const text = content === undefined ? undefined : textMatching(content);

@@ -1,7 +1,7 @@
 import type { Cluster } from 'aisbf-check';
 import type { LabOptions } from '../lab-options.js';
 import { declaredShape } from './declared-shape.js';
-import { expectedAnswers } from './expected-answers.js';
+import { expectedResponses } from './expected-answers.js';
 
 export interface PlannedLab {
   readonly options: LabOptions;
@@ -12,5 +12,5 @@ export interface PlannedLab {
 /** Plans a lab that imitates a user's cluster, so that its routes and specs can pass there. */
 export function planLabFor(cluster: Cluster): PlannedLab {
   const { spec, undeclared, upstreamHeader, madeUp } = declaredShape(cluster);
-  return { options: { shape: { spec, undeclared }, upstreamHeader, script: expectedAnswers(cluster) }, madeUp };
+  return { options: { shape: { spec, undeclared }, upstreamHeader, script: expectedResponses(cluster) }, madeUp };
 }

@@ -1,14 +1,14 @@
 import { LabNotStarted } from '../errors.js';
-import { type Drawn, drawnFrom, drawnValue } from '../faults/ranges.js';
-import { mapped } from '../faults/setup-edits.js';
+import { type Drawn, drawFromRanges, drawnValue } from '../faults/ranges.js';
+import { mapRecordValues } from '../faults/setup-edits.js';
 import type { Lab } from '../lab.js';
 import { seededRandom } from '../spec/seeded-random.js';
 import { failingRoutes } from './proofs/application.js';
 import type { Site, Variation } from './variation.js';
 
 /** Chooses a whole number from each of a variation's ranges. Without a seed it takes the geometric mean. */
-export const valuesOf = ({ ranges = {} }: Variation, seed?: number): Drawn =>
-  mapped(drawnFrom(ranges, seed === undefined ? undefined : seededRandom(seed)), Math.round);
+export const drawVariationValues = ({ ranges = {} }: Variation, seed?: number): Drawn =>
+  mapRecordValues(drawFromRanges(ranges, seed === undefined ? undefined : seededRandom(seed)), Math.round);
 
 /**
  * Applies a variation (a legitimate difference of a healthy cluster) to a running lab.
@@ -17,7 +17,7 @@ export const valuesOf = ({ ranges = {} }: Variation, seed?: number): Drawn =>
  * @throws LabNotStarted if a proof fails, which leaves the lab unusable
  */
 export async function applyVariation(lab: Lab, variation: Variation, seed?: number): Promise<() => Promise<void>> {
-  const drawn = valuesOf(variation, seed);
+  const drawn = drawVariationValues(variation, seed);
   const undos: (() => unknown)[] = [];
   const resets: (() => unknown)[] = [];
   const site: Site = {

@@ -7,7 +7,7 @@ import type { Site } from './variation.js';
 /** Variations change a running lab with these helpers. Each change is undone when the variation is reverted. */
 
 /** Edits the cluster file. */
-export function declare({ lab, onRevert }: Site, edit: (document: ClusterDocument) => ClusterDocument): void {
+export function editClusterFile({ lab, onRevert }: Site, edit: (document: ClusterDocument) => ClusterDocument): void {
   const key = randomUUID();
   lab.internals.cluster.put(key, edit);
   onRevert(() => lab.internals.cluster.drop(key));
@@ -18,15 +18,16 @@ type DeclaredNode = ClusterDocument['nodes'][number];
 /** Sets keys in each node's entry of the cluster file. */
 export function declareNodes(site: Site, keysOf: (node: LabNode) => Partial<DeclaredNode>): void {
   const keys = new Map(site.lab.nodes.map((node) => [node.spec.name, keysOf(node)]));
-  declare(site, (document) => ({ ...document, nodes: document.nodes.map((node) => ({ ...node, ...keys.get(node.id) })) }));
+  editClusterFile(site, (document) => ({ ...document, nodes: document.nodes.map((node) => ({ ...node, ...keys.get(node.id) })) }));
 }
 
 /** Sets keys in the `redis` section of the cluster file. */
 export const declareRedis = (site: Site, keys: Partial<ClusterDocument['redis']>): void =>
-  declare(site, (document) => ({ ...document, redis: { ...document.redis, ...keys } }));
+  editClusterFile(site, (document) => ({ ...document, redis: { ...document.redis, ...keys } }));
 
 /** Removes the release from the cluster file and sets its contract to `auto`. */
-export const declareNoContract = (site: Site): void => declare(site, ({ release: _, ...document }) => ({ ...document, contract: 'auto' }));
+export const declareNoContract = (site: Site): void =>
+  editClusterFile(site, ({ release: _, ...document }) => ({ ...document, contract: 'auto' }));
 
 /** Restarts the production nodes with an edited configuration. */
 export async function configureNodes({ lab, onRevert }: Site, edit: (setup: NodeSetup, index: number) => NodeSetup): Promise<void> {

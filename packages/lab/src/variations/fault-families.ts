@@ -1,7 +1,7 @@
 /** These lists name faults that several variations (healthy cluster setups) hide or cannot be combined with, for the same reason. */
 
 /** These faults are switches of the lab's own balancer, so they cannot be injected when a real balancer replaces it. */
-export const OF_OWN_BALANCER = [
+export const LAB_BALANCER_FAULTS = [
   'balancer-keeps-dead-node',
   'balancer-misses-node',
   'balancer-ejects-every-node',
@@ -14,7 +14,7 @@ export const OF_OWN_BALANCER = [
 ] as const;
 
 /** These faults put a plain HTTP proxy in front of the entry's host and port. */
-export const BEFORE_ENTRY = [
+export const ENTRY_PROXY_FAULTS = [
   'balancer-rejects-everyone',
   'balancer-cuts-streams',
   'balancer-keeps-stale-connections',
@@ -27,7 +27,7 @@ export const BEFORE_ENTRY = [
 ] as const;
 
 /** These faults act between the client and each node's address, where a sidecar would be. */
-export const AT_NODE_ADDRESSES = [
+export const NODE_ADDRESS_FAULTS = [
   'node-certificate-expired',
   'node-certificate-expires-soon',
   'nothing-answers',
@@ -35,7 +35,7 @@ export const AT_NODE_ADDRESSES = [
 ] as const;
 
 /** These faults affect responses that are cached in the declared Redis. */
-export const OF_CACHED_RESPONSES = [
+export const RESPONSE_CACHE_FAULTS = [
   'shared-prefix',
   'default-response-prefix',
   'node-other-prefix',
@@ -52,4 +52,4 @@ export const OF_CACHED_RESPONSES = [
 ] as const;
 
 /** These faults are detectable only if the cluster file sets `entry.maxBodyBytes`. */
-export const OF_REQUEST_SIZE = ['node-limits-request-size'] as const;
+export const REQUEST_SIZE_FAULTS = ['node-limits-request-size'] as const;

@@ -1,6 +1,6 @@
 import type { LabPlan, StoreServer } from '../engine.js';
 import { LabUsageError } from '../errors.js';
-import { isAmong } from '../faults/define-fault.js';
+import { isFaultListed } from '../faults/define-fault.js';
 import { parseRequest } from '../faults/find-fault.js';
 import { allFaults } from '../faults/registry.js';
 import type { Lab } from '../lab.js';
@@ -23,7 +23,9 @@ function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOption
   if (fakeOnly && options.nodeKind === 'real') return 'released nodes cannot have it. Please use --node-kind fake';
   if (options.shape !== undefined) return "it needs the lab's own cluster. Please omit --from";
   if ((options.nodes ?? 3) < 3) return 'it needs three nodes or more. Please raise --nodes';
-  const clash = options.faults?.map(parseRequest).find(({ id }) => allFaults.some((fault) => fault.id === id && isAmong(fault, excludes)));
+  const clash = options.faults
+    ?.map(parseRequest)
+    .find(({ id }) => allFaults.some((fault) => fault.id === id && isFaultListed(fault, excludes)));
   return clash && `it replaces the component that ${clash.id} uses. Please choose another fault`;
 }
 

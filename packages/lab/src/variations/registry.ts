@@ -4,7 +4,7 @@ import { balancers } from './catalogue/balancers.js';
 import { caches } from './catalogue/caches.js';
 import { closedPaths } from './catalogue/closed-paths.js';
 import { databases } from './catalogue/databases.js';
-import { documented } from './catalogue/documented.js';
+import { documentedExamples } from './catalogue/documented.js';
 import { guards } from './catalogue/guards.js';
 import { providers } from './catalogue/providers.js';
 import { redisServers } from './catalogue/redis-servers.js';
@@ -21,7 +21,7 @@ import type { Variation, VariationGroup } from './variation.js';
 /** All variations (legitimate differences of a healthy cluster), in the order of docs/variations.md. */
 export const variationGroups: readonly VariationGroup[] = [
   balancers,
-  documented,
+  documentedExamples,
   closedPaths,
   guards,
   traffic,

@@ -5,7 +5,7 @@ import type { Alert, AlertKind } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
 /** The period during which a cluster has a finding, or a fleet has a cause. Alerts report its start, changes and end. */
-export interface ToldEpisode extends Episode {
+export interface AlertEpisode extends Episode {
   /** For a fleet: the time at which each cluster was first affected, in ISO 8601. */
   readonly starts?: readonly string[];
 }
@@ -19,7 +19,7 @@ function isSpreading(starts: readonly string[], since: string): boolean {
 }
 
 function dueAlertKind(
-  { until, severity, isWaived, starts = [] }: ToldEpisode,
+  { until, severity, isWaived, starts = [] }: AlertEpisode,
   last: SentAlert | undefined,
   now: Date,
   remindAfterHours: number,
@@ -42,7 +42,7 @@ function dueAlertKind(
  */
 export function dueAlerts(
   cluster: string,
-  episodes: readonly ToldEpisode[],
+  episodes: readonly AlertEpisode[],
   sent: readonly SentAlert[],
   {
     now,

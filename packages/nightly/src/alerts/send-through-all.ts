@@ -9,7 +9,7 @@ import { type DueFor, openOutbox } from './outbox.js';
 export type { DueFor };
 
 /** The notification settings of the cluster or fleet `name`. */
-export interface Notified {
+export interface NotifyTarget {
   readonly name: string;
   readonly notify: NonNullable<Cluster['notify']>;
   readonly redactor: Redactor;
@@ -17,7 +17,7 @@ export interface Notified {
 
 /** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
 export async function sendThroughAll(
-  { name, notify, redactor }: Notified,
+  { name, notify, redactor }: NotifyTarget,
   dueFor: DueFor,
   store: HistoryStore,
   io: Pick<Io, 'env' | 'stderr' | 'now'>,

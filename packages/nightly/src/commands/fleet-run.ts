@@ -15,9 +15,9 @@ import { learnAddresses } from '../history/learn-addresses.js';
 import { HistoryStore } from '../history/store.js';
 import { downloadLatest } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
-import { s3PlaceIn } from '../storage/s3-place.js';
+import { parseS3Location } from '../storage/s3-place.js';
 import { uploadRecords } from '../storage/upload-records.js';
-import { beside } from './beside.js';
+import { bestEffort } from './beside.js';
 import type { FleetOptions } from './fleet-options.js';
 
 const DEFAULT_COLUMNS = 100;
@@ -36,7 +36,7 @@ async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bu
   store.add(runs);
   await notifyOfCauses(run, failOn, store, io);
   if (upload !== undefined && bucket !== undefined)
-    await uploadRecords({ folder, files: runs.map(({ file }) => file), place: upload }, bucket, store, io);
+    await uploadRecords({ folder, files: runs.map(({ file }) => file), location: upload }, bucket, store, io);
 }
 
 /** Records from a bucket are downloaded here, so that `judge` and `reproduce` can read them. */
@@ -44,7 +44,7 @@ const DOWNLOADS_FOLDER = join(REPORTS_FOLDER, 'from-s3');
 
 /** Returns the local folder for `--from`. For an S3 location, it first downloads the latest records. */
 async function folderOf(from: string, io: Io): Promise<string> {
-  const location = s3PlaceIn(from);
+  const location = parseS3Location(from);
   if (location === undefined) return from;
   using bucket = await openBucket(location, 'fleet --from', io.env);
   const folder = join(DOWNLOADS_FOLDER, location.bucket, location.prefix);
@@ -82,7 +82,7 @@ export async function fleet(file: string | undefined, options: FleetOptions, io:
   const outcomes = await outcomesOf(loadedFleet, options, io);
   const document = fleetDocument(loadedFleet?.name ?? 'fleet', outcomes);
   if (loadedFleet !== undefined && options.from === undefined)
-    await beside(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
+    await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;
   for (const { format, path } of reports) {
     await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));

@@ -13,7 +13,7 @@ import { subjectOfRun } from '../history/series.js';
 import { HistoryStore } from '../history/store.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
-import { beside } from './beside.js';
+import { bestEffort } from './beside.js';
 import type { NightlyOptions } from './nightly-options.js';
 
 const historyFile = (record: string): string => join(dirname(record), 'history.sqlite');
@@ -56,12 +56,12 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
   const scope = scopeOf(narrowedBy(select(checks, cluster, options), options.vantage), checks);
   const subject = { name: cluster.name, addresses: addressesOf(cluster), scope };
   const record = options.plan ? undefined : recordPath(options.record, cluster, io);
-  const page = record === undefined ? CLUSTER_PAGE : await beside(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
+  const page = record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
   const runOptions = withHtmlReport(options, page);
   let found: readonly Finding[] | undefined;
   await diagnose({ ...runOptions, ...(record === undefined ? {} : { record }) }, io, async (result) => {
     found = result.document.findings;
-    return record === undefined ? [] : beside(io, () => addToHistory({ record, checks, result }, options, io), []);
+    return record === undefined ? [] : bestEffort(io, () => addToHistory({ record, checks, result }, options, io), []);
   });
   if (found === undefined) return;
   for (const { format, target } of runOptions.report ?? [])
@@ -73,11 +73,11 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
     using store = new HistoryStore(historyFile(record));
     await notifyOfChanges(result, store, io);
   };
-  await beside(io, notify, undefined);
+  await bestEffort(io, notify, undefined);
   if (upload === undefined || bucket === undefined) return;
   const send = async () => {
     using store = new HistoryStore(historyFile(record));
-    await uploadRecords({ folder: dirname(record), files: [basename(record)], place: upload }, bucket, store, io);
+    await uploadRecords({ folder: dirname(record), files: [basename(record)], location: upload }, bucket, store, io);
   };
-  await beside(io, send, undefined);
+  await bestEffort(io, send, undefined);
 }

@@ -1,17 +1,17 @@
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Option } from 'commander';
-import { type S3Place, s3PlaceIn } from '../storage/s3-place.js';
+import { parseS3Location, type S3Location } from '../storage/s3-place.js';
 
 /** The S3 location to which run records are uploaded. */
 export interface UploadOptions {
-  readonly upload?: S3Place;
+  readonly upload?: S3Location;
 }
 
 /** Defines the `--upload` option of the commands that write run records. */
 export const uploadOption = ({ Option, InvalidArgumentError }: Pick<CommandKit, 'Option' | 'InvalidArgumentError'>): Option =>
   new Option('--upload <place>', 'also send run records to S3 or storage like it: s3://BUCKET/PREFIX, with the AWS variables').argParser(
-    (text): S3Place => {
-      const place = s3PlaceIn(text);
+    (text): S3Location => {
+      const place = parseS3Location(text);
       if (place === undefined) throw new InvalidArgumentError('write s3://BUCKET or s3://BUCKET/PREFIX.');
       return place;
     },

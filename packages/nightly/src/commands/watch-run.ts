@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
 import { type ClusterState, changesBetween, clusterStateOf, headlineOf, renderGrid, select, updatedState } from 'aisbf-check/runs';
-import { budgetLeft, isUsedUp, NOTHING, sumOf } from '../watch/budget-left.js';
+import { budgetLeft, isUsedUp, NOTHING_SPENT, sumOf } from '../watch/budget-left.js';
 import { clockTime, WatchLog } from '../watch/changes.js';
 import { screenOf } from '../watch/screen.js';
 import type { WatchOptions } from './watch-options.js';
@@ -52,7 +52,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   const screen = screenOf(io);
   const log = new WatchLog(screen.say, io.now);
   let last: FinishedRun | undefined;
-  let [spent, runs] = [NOTHING, 0];
+  let [spent, runs] = [NOTHING_SPENT, 0];
   screen.say([`${clockTime(io.now())}  watching ${cluster.name}`]);
   while (nextRunAt < endsAt) {
     await sleepUntil(nextRunAt, signal);
@@ -72,7 +72,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       now: io.now(),
     });
     interrupt.reportLeftovers();
-    spent = sumOf(spent, result.view.record.ended?.spent ?? NOTHING);
+    spent = sumOf(spent, result.view.record.ended?.spent ?? NOTHING_SPENT);
     runs += 1;
     // An interrupted run is incomplete, so it cannot show what changed.
     if (signal.aborted && last !== undefined) {

@@ -1,6 +1,6 @@
 import { severityRank } from 'aisbf-check';
 import { groupBy, maxBy, uniqBy } from 'es-toolkit';
-import type { ToldEpisode } from '../alerts/due-alerts.js';
+import type { AlertEpisode } from '../alerts/due-alerts.js';
 import type { Episode } from '../history/episodes.js';
 import { causeKey, nodesIn } from './cause-key.js';
 import { sharedTitle } from './shared-title.js';
@@ -12,7 +12,7 @@ export interface ClusterEpisodes {
 }
 
 /** The episode of a cause across a fleet, from its start in the first cluster until its end in the last. */
-export interface CauseEpisode extends ToldEpisode {
+export interface CauseEpisode extends AlertEpisode {
   /** The clusters that have the cause now or, if it is resolved, that had it. */
   readonly clusters: readonly string[];
 }

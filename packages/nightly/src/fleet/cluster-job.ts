@@ -22,10 +22,10 @@ export interface ClusterJob {
 }
 
 /** The child process's final message. */
-export type ClusterAnswer = { readonly run: ClusterRun } | { readonly failure: string };
+export type ClusterJobResult = { readonly run: ClusterRun } | { readonly failure: string };
 
 /** The process also reports its test data as it goes, so that the main process can print what stays behind. */
-export type ClusterMessage = ClusterAnswer | { readonly testData: TestDataEvent };
+export type ClusterMessage = ClusterJobResult | { readonly testData: TestDataEvent };
 
 /** This message ends a run early. The child process cleans up its test data and evaluates the results so far. */
-export const END = 'end';
+export const END_MESSAGE = 'end';

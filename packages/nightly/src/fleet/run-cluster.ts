@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Interrupt, messageOf } from 'aisbf-check/commands';
-import { type ClusterAnswer, type ClusterJob, type ClusterMessage, END } from './cluster-job.js';
+import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
 /** Why a cluster has no result after Ctrl-C. */
 export const INTERRUPTED = 'interrupted before it began';
@@ -16,17 +16,17 @@ export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
   { signal, onTestData }: Interrupt,
-): Promise<ClusterAnswer> {
+): Promise<ClusterJobResult> {
   const child = fork(join(packageFolder(), 'dist', 'fleet', 'cluster-process.js'), {
     env: { ...env },
     execArgv: [],
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   // Sending to a process that has exited fails. That error is ignored, because the exit status explains more.
-  const send = (message: ClusterJob | typeof END): void => void child.send(message, () => undefined);
-  const end = (): void => send(END);
+  const send = (message: ClusterJob | typeof END_MESSAGE): void => void child.send(message, () => undefined);
+  const end = (): void => send(END_MESSAGE);
   signal.addEventListener('abort', end);
-  let result: ClusterAnswer | undefined;
+  let result: ClusterJobResult | undefined;
   child.on('message', (message: ClusterMessage) => {
     if ('testData' in message) onTestData(message.testData);
     else result = message;

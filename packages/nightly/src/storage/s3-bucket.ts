@@ -1,7 +1,7 @@
 import type { S3Client as Client, S3ClientConfig } from '@aws-sdk/client-s3';
 import { NotInstalled } from 'aisbf-check/commands';
 import { proxyAgents } from 'aisbf-check/runs';
-import type { S3Place } from './s3-place.js';
+import type { S3Location } from './s3-place.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -73,7 +73,7 @@ async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientCon
  * @param option the command-line option to name in the error if the SDK is not installed
  * @throws {NotInstalled}
  */
-export async function openBucket({ bucket, prefix }: S3Place, option: string, env: Env): Promise<S3Bucket & Disposable> {
+export async function openBucket({ bucket, prefix }: S3Location, option: string, env: Env): Promise<S3Bucket & Disposable> {
   const { GetObjectCommand, paginateListObjectsV2, PutObjectCommand, S3Client } = await loadSdk(option);
   // The SDK makes 3 attempts for each request.
   const client = new S3Client(await configFor(S3Client, env));

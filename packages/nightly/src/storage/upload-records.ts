@@ -5,24 +5,24 @@ import { type Io, plural } from 'aisbf-check/commands';
 import { causeAndAdvice, ServiceError } from 'aisbf-check/runs';
 import type { HistoryStore } from '../history/store.js';
 import type { S3Bucket } from './s3-bucket.js';
-import { placeText, type S3Place } from './s3-place.js';
+import { formatS3Location, type S3Location } from './s3-place.js';
 
 /** Run records to upload, and their destination. */
 export interface Upload {
   readonly folder: string;
   /** File names within `folder`. */
   readonly files: readonly string[];
-  readonly place: S3Place;
+  readonly location: S3Location;
 }
 
 /** Uploads run records, including those that failed in earlier runs. A failure is logged, and the next run retries it. */
 export async function uploadRecords(
-  { folder, files, place }: Upload,
+  { folder, files, location: place }: Upload,
   bucket: Pick<S3Bucket, 'put'>,
   store: HistoryStore,
   io: Pick<Io, 'stderr'>,
 ): Promise<void> {
-  const target = placeText(place);
+  const target = formatS3Location(place);
   store.addUploads(target, files);
   const failures: string[] = [];
   const waiting = store.uploads(target);

@@ -10,7 +10,7 @@ export interface Spent {
   readonly tokens: number;
 }
 
-export const NOTHING: Spent = { requests: 0, completions: 0, tokens: 0 };
+export const NOTHING_SPENT: Spent = { requests: 0, completions: 0, tokens: 0 };
 
 export const sumOf = (total: Spent, run: { readonly requests: number; readonly completions: number; readonly tokens?: number }): Spent => ({
   requests: total.requests + run.requests,

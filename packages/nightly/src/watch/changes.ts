@@ -14,7 +14,7 @@ export class WatchLog {
   #previousRun: Assessment | undefined;
 
   constructor(
-    readonly say: (lines: readonly string[]) => void,
+    readonly writeLines: (lines: readonly string[]) => void,
     readonly now: () => Date,
   ) {}
 
@@ -50,6 +50,6 @@ export class WatchLog {
 
   #write(word: string, text: string): void {
     this.lines += 1;
-    this.say([`${clockTime(this.now())}  ${word.padEnd(8)}  ${text}`]);
+    this.writeLines([`${clockTime(this.now())}  ${word.padEnd(8)}  ${text}`]);
   }
 }

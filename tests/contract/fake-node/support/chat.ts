@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { ask } from '../../../../packages/fake-aisbf/src/recorder/ask.js';
+import { recordResponseTo } from '../../../../packages/fake-aisbf/src/recorder/ask.js';
 import type { Bearer, RecordedResponse } from '../../../../packages/fake-aisbf/src/recorder/recording.js';
 import { chat, get } from '../../../../packages/fake-aisbf/src/recorder/rows.js';
 import type { RunningNode } from './cluster.js';
 
-export interface Said {
+export interface SendChatOptions {
   readonly bearer?: Bearer;
   /** The default is a unique prompt. */
   readonly content?: unknown;
@@ -13,15 +13,15 @@ export interface Said {
 }
 
 /** Sends a chat to a node, by default to `/api/v1` with a global token. */
-export function say(node: RunningNode, model: string, { content, ...rest }: Said = {}): Promise<RecordedResponse> {
-  return ask(node.url, chat('say', model, { content: content ?? `prompt ${randomUUID()}`, ...rest }), []);
+export function sendChatTo(node: RunningNode, model: string, { content, ...rest }: SendChatOptions = {}): Promise<RecordedResponse> {
+  return recordResponseTo(node.url, chat('say', model, { content: content ?? `prompt ${randomUUID()}`, ...rest }), []);
 }
 
 export const asAlice = { path: '/api/u/alice/chat/completions', bearer: 'user' } as const;
 export const asRoot = { path: '/api/u/root1/chat/completions', bearer: 'user-admin' } as const;
 
 export const read = (node: RunningNode, path: string, bearer: Bearer = 'global'): Promise<RecordedResponse> =>
-  ask(node.url, get('read', path, bearer), []);
+  recordResponseTo(node.url, get('read', path, bearer), []);
 
 /** The complete response of a node to an unhandled exception. */
 export const internalError = { status: 500, contentType: 'text/plain; charset=utf-8', headers: {}, body: 'Internal Server Error' };

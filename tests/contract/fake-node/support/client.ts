@@ -24,4 +24,4 @@ export async function read(response: Promise<Response>): Promise<{ readonly stat
 }
 
 /** Returns the expected shape of a completion with this content. */
-export const saying = (content: unknown) => ({ status: 200, json: { choices: [{ message: { role: 'assistant', content } }] } });
+export const completionWith = (content: unknown) => ({ status: 200, json: { choices: [{ message: { role: 'assistant', content } }] } });

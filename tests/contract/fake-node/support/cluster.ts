@@ -41,7 +41,7 @@ export interface TestCluster {
   /** Starts a node that uses these stores, with a new home folder. */
   startNode(options?: NodeOptions): Promise<RunningNode>;
   /** Empties Redis and resets the upstreams' counters. */
-  forget(): Promise<void>;
+  reset(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -94,7 +94,7 @@ export async function startTestCluster(): Promise<TestCluster> {
         held.release();
       }
     },
-    async forget() {
+    async reset() {
       await redis.command('FLUSHALL');
       for (const upstream of upstreams) upstream.reset();
     },

@@ -11,7 +11,7 @@ export async function httpServer(listener: RequestListener) {
 }
 
 /** Starts a server that responds with its name and the request's path and headers. */
-export function sayingServer(name: string) {
+export function startRequestEchoServer(name: string) {
   return httpServer((request, response) => {
     response.setHeader('content-type', 'application/json').end(JSON.stringify({ name, url: request.url, headers: request.headers }));
   });
@@ -33,7 +33,7 @@ export async function streamingServer() {
 }
 
 /** Returns a loopback endpoint that refuses connections. */
-export async function nobody() {
+export async function closedEndpoint() {
   const { port, close } = await listenOnLoopback(() => undefined);
   await close();
   return { host: '127.0.0.1', port };

@@ -21,7 +21,7 @@ async function install(): Promise<void> {
 }
 
 /** Returns why a rootless Docker engine cannot run here, or undefined if it can. */
-export async function rootlessLack(): Promise<string | undefined> {
+export async function whyRootlessIsUnavailable(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'only root can make another user for it';
   const { exitCode } = await execa('setpriv', ['--reuid=65534', '--clear-groups', 'unshare', '--user', 'true'], { reject: false });
   if (exitCode !== 0) return 'other users may not make user namespaces';

@@ -3,7 +3,7 @@
 import { mapValues } from 'es-toolkit';
 import { ownerRequest } from '../../checks/scenarios/token-owner.js';
 import { inventoryOf, rowsOf } from '../sources.js';
-import { byFields, bySet, bySingle, identity, provider, route, setOf, single, type Topic } from '../topic.js';
+import { compareFields, compareSets, compareSingleValue, identity, provider, route, setOf, singleSighting, type Topic } from '../topic.js';
 
 const tokenOwners: Topic = {
   id: 'identity',
@@ -20,16 +20,16 @@ const tokenOwners: Topic = {
         values: { ...mapValues(others, (value) => String(value ?? '')), 'token status': Number(active) === 1 ? 'active' : 'inactive' },
       };
     }),
-  compare: byFields,
+  compare: compareFields,
 };
 
 const tiers: Topic = {
   id: 'tier',
   read(view) {
     const byUser = new Map(inventoryOf(view, 'users')?.map(({ username, tier }) => [username, String(tier ?? 'none')]));
-    return view.ctx.cluster.identities.flatMap(({ id, username }) => single(identity(id), byUser.get(username)));
+    return view.ctx.cluster.identities.flatMap(({ id, username }) => singleSighting(identity(id), byUser.get(username)));
   },
-  compare: bySingle((now, was) => ({ says: `has tier ${now} (was ${was})` })),
+  compare: compareSingleValue((now, was) => ({ says: `has tier ${now} (was ${was})` })),
 };
 
 /** Canary rows are temporary test rows, here from a concurrent run of this tool. */
@@ -47,7 +47,7 @@ const userConfiguration: Topic = {
         return { component: identity(id), name: `${name} ${username}`, values: setOf(ids.filter((one) => !isCanary(one))) };
       });
     }),
-  compare: bySet(
+  compare: compareSets(
     (name) => `its own ${name.split(' ')[0]}`,
     (id, name) => [route(id), ...(name.startsWith('provider') ? [provider(id)] : [])],
   ),
@@ -56,8 +56,8 @@ const userConfiguration: Topic = {
 const declaredIdentities: Topic = {
   id: 'declared-identity',
   read: ({ ctx }) =>
-    ctx.cluster.identities.flatMap(({ id, kind, username }) => single(identity(id), kind === 'user' ? `user ${username}` : kind)),
-  compare: bySingle((now, was) => ({ says: `is ${now} in the cluster file (was ${was})` })),
+    ctx.cluster.identities.flatMap(({ id, kind, username }) => singleSighting(identity(id), kind === 'user' ? `user ${username}` : kind)),
+  compare: compareSingleValue((now, was) => ({ says: `is ${now} in the cluster file (was ${was})` })),
 };
 
 export const identityTopics = [tokenOwners, tiers, userConfiguration, declaredIdentities];

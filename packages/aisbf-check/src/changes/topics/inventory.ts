@@ -3,14 +3,27 @@
 import { groupBy, mapValues } from 'es-toolkit';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
 import { exchangesOf, listingsOf } from '../sources.js';
-import { byFields, bySet, bySingle, differingEntries, type Entry, node, provider, route, setOf, single, type Topic } from '../topic.js';
+import {
+  compareFields,
+  compareSets,
+  compareSingleValue,
+  differingEntries,
+  type Entry,
+  node,
+  provider,
+  route,
+  setOf,
+  singleSighting,
+  type Topic,
+} from '../topic.js';
 
 const providerOfModel = (model: string): string => model.split('/')[0] ?? model;
 
 const release: Topic = {
   id: 'release',
-  read: (view) => listingsOf(view, 'version').flatMap(({ component, json }) => single(component, versionSchema.parse(json).version)),
-  compare: bySingle((now, was) => ({ says: `runs ${now} (was ${was})` })),
+  read: (view) =>
+    listingsOf(view, 'version').flatMap(({ component, json }) => singleSighting(component, versionSchema.parse(json).version)),
+  compare: compareSingleValue((now, was) => ({ says: `runs ${now} (was ${was})` })),
 };
 
 /** Reads the names from the root page, which needs no global token. The listings are the fallback if a node blocks that page. */
@@ -32,7 +45,7 @@ const names: Topic = {
         .map(({ component, json }) => ({ component, name, values: setOf([...project(json).keys()]) })),
     ]);
   },
-  compare: bySet(
+  compare: compareSets(
     (kind) => kind,
     (id, kind) => [kind === 'provider' ? provider(id) : route(id)],
   ),
@@ -102,7 +115,7 @@ const providers: Topic = {
       })),
     ),
   compare: (was, now, name) =>
-    byFields(was, now).map((one) => ({ ...one, says: `calls provider ${name} with`, touches: [provider(name)] })),
+    compareFields(was, now).map((one) => ({ ...one, says: `calls provider ${name} with`, touches: [provider(name)] })),
 };
 
 /** Models are compared per provider. A node lists no model of a provider until it has fetched that provider's list, and that is not a change. */
@@ -115,7 +128,7 @@ const models: Topic = {
       const idsByProvider = groupBy(ids, (id) => `${providerOfModel(id)}/`);
       return Object.entries(idsByProvider).map(([name, modelIds]) => ({ component, name, values: setOf(modelIds) }));
     }),
-  compare: bySet(
+  compare: compareSets(
     () => 'model',
     (id) => [provider(providerOfModel(id))],
   ),
@@ -134,9 +147,9 @@ const providerUse: Topic = {
     exchangesOf(view).flatMap(({ request: { to, chat, factors }, reading }) => {
       if (to.kind !== 'node' || chat?.kind !== 'direct' || factors.provider === undefined) return [];
       const { code } = reading.meaning;
-      return code in TEXT_BY_CHAT_RESULT ? single(node(to.id), code, factors.provider) : [];
+      return code in TEXT_BY_CHAT_RESULT ? singleSighting(node(to.id), code, factors.provider) : [];
     }),
-  compare: bySingle((now, _, name) => ({ says: TEXT_BY_CHAT_RESULT[now] ?? now, item: name, touches: [provider(name)] })),
+  compare: compareSingleValue((now, _, name) => ({ says: TEXT_BY_CHAT_RESULT[now] ?? now, item: name, touches: [provider(name)] })),
 };
 
 export const inventoryTopics = [release, names, rotations, autoselects, providers, models, providerUse];

@@ -8,13 +8,13 @@ import type { ErrorClass, Observation } from '../../model/observation.js';
 import { exchangesOf, isWatch, probesBy, targetOf } from '../sources.js';
 import {
   BALANCER,
-  bySingle,
+  compareSingleValue,
   differingEntries,
   type Entry,
   EVERYTHING,
   node,
   type Sighting,
-  single,
+  singleSighting,
   type Topic,
   type Values,
 } from '../topic.js';
@@ -71,8 +71,10 @@ function presenceIn(probes: readonly Observation[]): string | undefined {
 const presence: Topic = {
   id: 'presence',
   read: (view) =>
-    probesBy(view, targetOf).flatMap(({ component, probes }) => single(component, presenceIn(probes.filter((probe) => !isWatch(probe))))),
-  compare: bySingle((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
+    probesBy(view, targetOf).flatMap(({ component, probes }) =>
+      singleSighting(component, presenceIn(probes.filter((probe) => !isWatch(probe)))),
+    ),
+  compare: compareSingleValue((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
 };
 
 /**
@@ -84,7 +86,7 @@ export const processes: Topic = {
   read: (view) =>
     exchangesOf(view).flatMap(({ request: { to, path }, http }) =>
       to.kind === 'node' && http !== undefined && path === view.ctx.contract.dashboard.manyMethods.path
-        ? single(node(to.id), methodOrder(http, http.headers['allow']))
+        ? singleSighting(node(to.id), methodOrder(http, http.headers['allow']))
         : [],
     ),
   compare: () => [{ says: 'restarted, or another process has its address' }],

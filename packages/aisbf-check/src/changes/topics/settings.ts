@@ -3,7 +3,7 @@
 import { casesOf, count, failedWith, passed, type ResultCode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { BALANCER, bySingle, identity, MYSQL, node, REDIS, setting, single, type Topic } from '../topic.js';
+import { BALANCER, compareSingleValue, identity, MYSQL, node, REDIS, setting, singleSighting, type Topic } from '../topic.js';
 
 type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
@@ -14,7 +14,7 @@ const fromResults =
     casesOf(view, check).flatMap((result) =>
       result.cell.node === undefined || result.cell.part !== part
         ? []
-        : single(node(result.cell.node), valueIn(result, view), nameIn?.(result, view)),
+        : singleSighting(node(result.cell.node), valueIn(result, view), nameIn?.(result, view)),
     );
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
@@ -26,7 +26,7 @@ const yesUnless =
   };
 
 const compareYesOrNo = (words: string, ...touches: readonly Suspect[]) =>
-  bySingle((now) => ({ says: `${now === 'yes' ? 'now' : 'no longer'} ${words}`, touches }));
+  compareSingleValue((now) => ({ says: `${now === 'yes' ? 'now' : 'no longer'} ${words}`, touches }));
 
 const database: Topic = {
   id: 'database-use',
@@ -41,7 +41,7 @@ const prefix: Topic = {
     const found = text(result, 'foundUnder') ?? (count(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix);
     return found === undefined ? undefined : `under "${found}"`;
   }),
-  compare: bySingle((now, was) => ({
+  compare: compareSingleValue((now, was) => ({
     says: `keeps responses ${now} (was ${was})`,
     touches: [REDIS, setting('response_cache.redis_key_prefix')],
   })),
@@ -53,7 +53,7 @@ const MAX_AGE_SECONDS = 60;
 const ttl: Topic = {
   id: 'cache-ttl',
   read: fromResults('shared-cache', 'write', (result) => (count(result, 'ttl') > 0 ? String(count(result, 'ttl')) : undefined)),
-  compare: bySingle((now, was) =>
+  compare: compareSingleValue((now, was) =>
     Math.abs(Number(now) - Number(was)) > MAX_AGE_SECONDS
       ? { says: `keeps responses for about ${roughly(now)} s (was ${roughly(was)} s)`, touches: [setting('response_cache.ttl')] }
       : undefined,
@@ -68,9 +68,9 @@ const neighbours: Topic = {
   read: (view) =>
     casesOf(view, 'prefix-isolation').flatMap((result) => {
       const level = text(result, 'environment');
-      return level === undefined ? [] : single({ factor: 'environment', level }, text(result, 'prefix'));
+      return level === undefined ? [] : singleSighting({ factor: 'environment', level }, text(result, 'prefix'));
     }),
-  compare: bySingle((now, was) => ({ says: `keeps responses under "${now}" (was under "${was}")` })),
+  compare: compareSingleValue((now, was) => ({ says: `keeps responses under "${now}" (was under "${was}")` })),
 };
 
 const authentication: Topic = {
@@ -82,7 +82,7 @@ const authentication: Topic = {
 const tokens: Topic = {
   id: 'tokens',
   read: fromResults('identities', 'accepted', yesUnless('refused'), ({ cell }) => cell.identity),
-  compare: bySingle((now, _, name) => ({
+  compare: compareSingleValue((now, _, name) => ({
     says: `${now === 'yes' ? 'now' : 'no longer'} accepts the token of`,
     item: name,
     touches: [identity(name)],
@@ -101,7 +101,7 @@ const requestSize: Topic = {
   read: (view) =>
     casesOf(view, 'request-size').flatMap((result) => {
       const component = result.cell.node === undefined ? BALANCER : node(result.cell.node);
-      return single(component, yesUnless('size-refused')(result, view), String(view.ctx.cluster.entry?.maxBodyBytes));
+      return singleSighting(component, yesUnless('size-refused')(result, view), String(view.ctx.cluster.entry?.maxBodyBytes));
     }),
   compare: compareYesOrNo('accepts requests of the declared size'),
 };

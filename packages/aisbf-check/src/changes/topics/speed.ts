@@ -2,7 +2,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { needsLookUp } from '../../patterns/series.js';
+import { needsTokenLookup } from '../../patterns/series.js';
 import { probesBy, targetOf } from '../sources.js';
 import { provider, type Topic, type Values } from '../topic.js';
 
@@ -56,7 +56,7 @@ function componentResolverFor(view: RunView): typeof measuredComponent {
   const mysql = valuesOf(view, statements);
   if (!MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS)) return measuredComponent;
   return (request) =>
-    request.kind === 'http' && request.chat && needsLookUp(request, view.ctx.cluster) ? undefined : measuredComponent(request);
+    request.kind === 'http' && request.chat && needsTokenLookup(request, view.ctx.cluster) ? undefined : measuredComponent(request);
 }
 
 function isClearlySlower(latencies: Values, other: Values, prefix: string): boolean {

@@ -8,16 +8,16 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
 import { inventoryOf, rowsOf } from '../sources.js';
 import {
-  byFields,
-  bySet,
-  bySingle,
+  compareFields,
+  compareSets,
+  compareSingleValue,
   differingEntries,
   MYSQL,
   provider,
   REDIS,
   setOf,
   setting,
-  single,
+  singleSighting,
   type Topic,
   type Values,
 } from '../topic.js';
@@ -52,7 +52,7 @@ const variables: Topic = {
       { component: MYSQL, values: variablesOf(view, settingsRequest) },
       { component: REDIS, values: pick(infoOf(view), REDIS_FIELDS) },
     ].filter(({ values }) => Object.keys(values).length > 0),
-  compare: byFields,
+  compare: compareFields,
 };
 
 const mysqlServer: Topic = {
@@ -72,7 +72,7 @@ const mysqlServer: Topic = {
 
 const redisServer: Topic = {
   id: 'redis-server',
-  read: (view) => single(REDIS, infoOf(view)['run_id']),
+  read: (view) => singleSighting(REDIS, infoOf(view)['run_id']),
   compare: () => [RESTARTED],
 };
 
@@ -89,14 +89,16 @@ const columns: Topic = {
         values: setOf(rows.filter(({ t }) => t === table).map(({ t, c }) => `${t}.${c}`)),
       }));
     }),
-  compare: bySet(() => 'column'),
+  compare: compareSets(() => 'column'),
 };
 
 const visibleSchemas: Topic = {
   id: 'visible-schemas',
   read: (view) =>
-    casesOf(view, 'shared-database').flatMap((result) => single(MYSQL, texts(result, 'schemas').toSorted().join(', ') || undefined)),
-  compare: bySingle((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [ACCOUNT] })),
+    casesOf(view, 'shared-database').flatMap((result) =>
+      singleSighting(MYSQL, texts(result, 'schemas').toSorted().join(', ') || undefined),
+    ),
+  compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [ACCOUNT] })),
 };
 
 const nodesAccount: Topic = {
@@ -104,11 +106,11 @@ const nodesAccount: Topic = {
   read: ({ record }) =>
     record.observations.flatMap(({ question, outcome }) => {
       if (question.kind !== 'sql' || question.account !== 'nodes' || outcome.kind === 'withheld') return [];
-      if (outcome.kind === 'answered') return single(MYSQL, 'accepts');
-      if (outcome.class === 'store-connection-limit') return single(MYSQL, 'has no connection left for');
-      return outcome.class === 'store-rejected' ? single(MYSQL, 'rejects') : [];
+      if (outcome.kind === 'answered') return singleSighting(MYSQL, 'accepts');
+      if (outcome.class === 'store-connection-limit') return singleSighting(MYSQL, 'has no connection left for');
+      return outcome.class === 'store-rejected' ? singleSighting(MYSQL, 'rejects') : [];
     }),
-  compare: bySingle((now) => ({ says: `now ${now} the nodes' account`, touches: [ACCOUNT] })),
+  compare: compareSingleValue((now) => ({ says: `now ${now} the nodes' account`, touches: [ACCOUNT] })),
 };
 
 const disabledProviders: Topic = {

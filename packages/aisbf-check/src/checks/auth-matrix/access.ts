@@ -84,7 +84,7 @@ export function accessProbe(ctx: CheckContext, node: string, access: Access): Ht
 }
 
 /** Returns every entry that the contract has a rule for and that the cluster file has the users for. */
-export const accesses = (ctx: CheckContext): readonly Access[] =>
+export const accessMatrix = (ctx: CheckContext): readonly Access[] =>
   clients(ctx).flatMap((client) => ENDPOINT_CLASSES.flatMap((endpoint) => accessFor(ctx, client, endpoint) ?? []));
 
 /** Returns the entry that a test case with this identity and part stands for. */

@@ -1,4 +1,4 @@
-import { meetsAccess, showsLetIn } from '../../contracts/access.js';
+import { meetsAccess, showsAccessGranted } from '../../contracts/access.js';
 import type { ResponseView } from '../../contracts/contract.js';
 import { refusalText } from '../../contracts/refusals.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -7,7 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { sqlRequest } from '../probes/sql.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { type Access, accessProbe } from './access.js';
 import type { AuthMatrixKind } from './kind.js';
@@ -35,7 +35,7 @@ const callerName = ({ client: { caller, identity } }: Access): string =>
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
-  const { view, reading } = yield* admitted(request);
+  const { view, reading } = yield* sendUnlessRateLimited(request);
   const { status } = view;
   const evidence = [request.key];
   const { refusal } = reading;
@@ -51,7 +51,7 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
     const expected = `a healthy node responds with ${rule.status}${rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`}`;
     return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted });
   }
-  if (rule.refusal !== undefined && showsLetIn(endpoint, view))
+  if (rule.refusal !== undefined && showsAccessGranted(endpoint, view))
     return fail('let-in', `${summary}: the node accepts it and must reject it`, evidence, data);
   if (endpoint === 'own-chat' && isBareError(view)) {
     const tier = yield* tierOf(ctx, access);

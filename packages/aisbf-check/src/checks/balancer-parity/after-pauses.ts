@@ -3,7 +3,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, type Responses } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
-import { throughBalancer } from '../scenarios/balancer-roots.js';
+import { balancerRootRequest } from '../scenarios/balancer-roots.js';
 import { type RootRequest, sendRoots } from '../scenarios/root-request.js';
 
 /** A balancer that returned an error is probed after these pauses. Common servers close an idle connection after 5 s. */
@@ -19,7 +19,7 @@ export const requestsAfterPauses = ({ cluster }: CheckContext): number =>
 
 const roundOf = (ctx: CheckContext, nth: number, pauseMs: number): readonly HttpRequest[] =>
   Array.from({ length: requestsAfterPauses(ctx) / PAUSES_MS.length }, (_, index) => ({
-    ...throughBalancer(ctx, `after-pause-${nth + 1}-${index + 1}`),
+    ...balancerRootRequest(ctx, `after-pause-${nth + 1}-${index + 1}`),
     pauseMs,
   }));
 

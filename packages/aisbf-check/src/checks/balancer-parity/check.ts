@@ -9,7 +9,7 @@ import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery } from '../scenarios
 import { freshClientRoots } from '../scenarios/fresh-clients.js';
 import { originsOf, rootTraffic } from '../scenarios/root-traffic.js';
 import { requestsAfterPauses, rootsAfterPauses } from './after-pauses.js';
-import { repeatedRequests, withPattern } from './delays.js';
+import { maxDelayRequests, withDelayPattern } from './delays.js';
 import type { BalancerParityKind } from './kind.js';
 import { judgeReach } from './reach.js';
 import { judgeResponses } from './responses.js';
@@ -42,7 +42,7 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   worstCase(_testCase, ctx) {
     const direct = probedNodes(ctx.cluster).reduce(
       (sum, { id }) => sum + directRoots(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
-      DELIVERY_REQUESTS + repeatedRequests(ctx),
+      DELIVERY_REQUESTS + maxDelayRequests(ctx),
     );
     // The balancer's requests count twice: if it blocks `GET /`, they are repeated as empty chats.
     return { requests: 2 * balancerRoots(ctx).length + freshClientRoots(ctx).length + requestsAfterPauses(ctx) + direct, completions: 0 };
@@ -64,9 +64,9 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;
     if (traffic.closedRoot !== undefined) return withData(result, { isRootClosed: true });
-    if (result.status !== 'pass') return yield* withPattern(ctx, result);
+    if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     const afterPauses = yield* rootsAfterPauses(ctx);
     const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: originsOf(traffic.prints, afterPauses) });
-    return yield* withPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
+    return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
   },
 });

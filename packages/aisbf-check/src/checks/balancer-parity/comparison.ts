@@ -2,7 +2,7 @@ import { chanceOfExcess, type Rate } from '../../patterns/chance.js';
 import { periodOf } from '../../patterns/every-nth.js';
 import type { CheckContext } from '../core/check.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
-import { cameToSomething, type RootRequest } from '../scenarios/root-request.js';
+import { isEvidenceOfTarget, type RootRequest } from '../scenarios/root-request.js';
 import type { RootTraffic } from '../scenarios/root-traffic.js';
 
 /** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
@@ -22,14 +22,14 @@ function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly
 }
 
 /** Compares the balancer's failure rate with that of the nodes, and looks for a periodic pattern. Returns a description and result data. */
-export function compare(ctx: CheckContext, traffic: RootTraffic) {
+export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const sequence = failureSequence(ctx, traffic);
   const period = sequence === undefined ? undefined : periodOf(sequence);
   const patternText =
     period === undefined
       ? `no regular pattern${sequence === undefined ? '' : ` in ${sequence.length} sequential requests`}`
       : `1 in every ${period.every} of ${sequence?.length} sequential requests`;
-  const directRequests = [...traffic.direct.values()].flatMap(([, ...paired]) => paired.filter(cameToSomething));
+  const directRequests = [...traffic.direct.values()].flatMap(([, ...paired]) => paired.filter(isEvidenceOfTarget));
   const { failed, of } = rateOf(directRequests);
   const data = { direct: { failed, of }, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
   if (of === 0) return { words: patternText, data };

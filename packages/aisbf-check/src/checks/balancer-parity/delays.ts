@@ -12,7 +12,7 @@ import { afterAll, type Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, withData } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { lateReadIn, mostRepeats, repeatFailed, repeatLate } from '../scenarios/repeated-reads.js';
+import { lateReadIn, maxRepeatedReads, repeatFailed, repeatLate } from '../scenarios/repeated-reads.js';
 import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
 
@@ -23,7 +23,7 @@ const MAX_CONTROL_NODES = 8;
 
 const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_CONTROL_NODES ? [] : probedNodes(cluster));
 
-export const repeatedRequests = (ctx: CheckContext): number => mostRepeats(ctx, controlNodes(ctx).length);
+export const maxDelayRequests = (ctx: CheckContext): number => maxRepeatedReads(ctx, controlNodes(ctx).length);
 
 const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.servedBy?.node;
 
@@ -44,7 +44,7 @@ const classifySlowness = (exchanges: readonly Exchange[], ms: number): 'slow' | 
  * Refines a result with all traffic that the run sent through the balancer. It repeats a read that failed or was late to find a pattern,
  * and turns a pass into a failure if the balancer delays responses that the nodes serve in time.
  */
-export function* withPattern(ctx: CheckContext, result: Result): Judging<Result> {
+export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Result> {
   // Wait an extra turn: the checks that send reads on open connections wait for all other checks themselves.
   if (result.code === 'too-slow') yield* afterAll();
   const observations = [...(yield* afterAll()).all()].filter(({ question }) => question.kind === 'http');

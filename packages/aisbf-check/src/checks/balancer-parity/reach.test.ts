@@ -4,7 +4,7 @@ import { type Rerun, rerun } from '../../../testing/stored/rerun.js';
 import { inTurn, lacking, servedBy, unnamed } from '../../../testing/stored/upstream-names.js';
 import { caseId } from '../../model/case-id.js';
 import { routeMatrix } from '../route-matrix/check.js';
-import { requestsToMeetAll } from '../scenarios/balancer-roots.js';
+import { requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
 import { balancerParity } from './check.js';
 
 const run = (...edits: readonly Edit[]): Rerun => rerun({ checks: [balancerParity], edits });
@@ -53,7 +53,7 @@ test('recognizes a node by its unique response if there is no upstream header, a
 });
 
 test.each([1, 2, 3, 7, 12, 20])('with %i nodes, a fair balancer misses a node in at most 1 run of 1000', (nodes) => {
-  const requests = requestsToMeetAll(nodes);
+  const requests = requestsToReachAllNodes(nodes);
   expect(nodes === 1 ? 0 : nodes * (1 - 1 / nodes) ** requests).toBeLessThanOrEqual(0.001);
   expect(requests).toBeGreaterThanOrEqual(2 * nodes);
 });

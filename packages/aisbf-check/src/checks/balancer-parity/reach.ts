@@ -5,11 +5,11 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, notApplicable, pass, undeclared, unknown } from '../core/results.js';
-import { nodeRoot, requestsToMeetAll } from '../scenarios/balancer-roots.js';
+import { nodeRoot, requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
 import { freshClients, isAffinityByToken } from '../scenarios/fresh-clients.js';
 import type { BalancedRequest, RootTraffic } from '../scenarios/root-traffic.js';
 import type { BalancerParityKind } from './kind.js';
-import { nothingCame, tally } from './tally.js';
+import { noTrafficResult, tally } from './tally.js';
 
 const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
 
@@ -65,7 +65,7 @@ const countReachedNodes = oncePer(({ balanced }: RootTraffic) => ({
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
   const { balanced, direct, unique, maybeNodes } = traffic;
   const isHeaderDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
-  if (balanced.length === 0 && isHeaderDeclared) return nothingCame(traffic);
+  if (balanced.length === 0 && isHeaderDeclared) return noTrafficResult(traffic);
   const hasUpstreamHeader = balanced.some(({ http }) => http?.servedBy !== undefined);
   // Without an upstream header, a node can be recognized only if its response differs from those of all other nodes.
   const isInferred = !hasUpstreamHeader && unique.has(node);
@@ -89,7 +89,7 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   const hasName = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
   if (!isInferred && balanced.every(isCached) && !balanced.every(hasName) && direct.get(node)?.[0]?.http !== undefined) {
     const named = (yield* freshClients(ctx, undefined)).filter(hasName);
-    if (named.length >= requestsToMeetAll(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
+    if (named.length >= requestsToReachAllNodes(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
   }
   if (!hasUpstreamHeader && !isInferred) return inconclusive('header-missing', 'no response through the balancer names its upstream');
   if (isInferred && balanced.every(({ http, isForeign }) => http === undefined || isForeign))
@@ -100,7 +100,7 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   const forwarded = balanced.filter(({ http, isForeign }) =>
     isInferred ? http !== undefined && !isForeign : http?.servedBy !== undefined,
   );
-  if (forwarded.length < requestsToMeetAll(probedNodes(ctx.cluster).length))
+  if (forwarded.length < requestsToReachAllNodes(probedNodes(ctx.cluster).length))
     return inconclusive('too-few-requests', 'too few requests through the balancer for a result');
   return yield* judgeWithOtherClients(ctx, traffic, node);
 }

@@ -3,12 +3,12 @@ import { FEWEST_SLOW, slownessOf } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, pass, unknown, withData } from '../core/results.js';
-import { requestsToMeetAll } from '../scenarios/balancer-roots.js';
+import { requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
 import type { RootRequest } from '../scenarios/root-request.js';
 import type { BalancedRequest, RootTraffic } from '../scenarios/root-traffic.js';
-import { compare, rateOf } from './comparison.js';
+import { compareWithNodes, rateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
-import { nothingCame, tally } from './tally.js';
+import { noTrafficResult, tally } from './tally.js';
 
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
   http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
@@ -56,13 +56,13 @@ const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
 /** Tests that every request through the balancer succeeds in time and is served by a node of the cluster file. */
 export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
   const { balanced } = traffic;
-  if (balanced.length === 0) return nothingCame(traffic);
+  if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
   const { failed, of } = rateOf(balanced);
   const unanswered = balanced.find(({ http }) => http === undefined)?.verdict;
   if (unanswered !== undefined && balanced.every(({ http }) => http === undefined))
     return withData<BalancerParityKind>(unanswered, { failed, of });
-  const { words, data: comparison } = compare(ctx, traffic);
+  const { words, data: comparison } = compareWithNodes(ctx, traffic);
   const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
   const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
   const upstreams = tally(unknownUpstreams(traffic));
@@ -73,7 +73,7 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
   if (failed > 0) return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${words})`, evidence, data);
-  const hasEnoughRequests = of >= requestsToMeetAll(probedNodes(ctx.cluster).length);
+  const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
   const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? laterThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {
     const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;

@@ -10,6 +10,6 @@ export function tally(values: readonly string[]): Readonly<Record<string, number
 }
 
 /** Returns the result that explains why no request through the balancer has a usable outcome. */
-export const nothingCame = ({ sent }: RootTraffic): ProbeResult =>
+export const noTrafficResult = ({ sent }: RootTraffic): ProbeResult =>
   worst(sent.flatMap(({ verdict }) => verdict ?? [])) ??
   notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });

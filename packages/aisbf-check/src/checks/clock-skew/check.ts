@@ -7,8 +7,8 @@ import { answered } from '../core/responses.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { seeminglyApart, surelyApart, surelyTogether } from './bounds.js';
-import { type Clock, clocksOf, MAX_REQUESTS, readingOf } from './clocks.js';
-import { compared } from './comparison.js';
+import { type Clock, clockRequest, clocksOf, MAX_CLOCK_REQUESTS } from './clocks.js';
+import { compareClock } from './comparison.js';
 
 /** The result codes and data of the `clock-skew` check. */
 export interface ClockSkewKind {
@@ -36,7 +36,7 @@ const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
 
 /** Reads a clock for the first time. Ends the test case if its server does not respond. */
 function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
-  const request = readingOf(ctx, clock, 0);
+  const request = clockRequest(ctx, clock, 0);
   if (request.kind === 'http') {
     yield* answered(request);
     return;
@@ -47,7 +47,7 @@ function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
 
 function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockSkewKind>> {
   yield* readFirst(ctx, clock);
-  const { own: measured, others, ownClockSetMs } = yield* compared(ctx, clock);
+  const { own: measured, others, ownClockSetMs } = yield* compareClock(ctx, clock);
   const { name } = clock;
   const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
   if (measured?.bounds === undefined)
@@ -98,7 +98,7 @@ export const clockSkew: Check<ClockSkewKind> = defineCheck({
   },
   needs: () => [[]],
   cells: (ctx) => clocksOf(ctx).map(({ kind, name }) => (kind === 'node' ? { check: CHECK, node: name } : { check: CHECK, part: name })),
-  worstCase: () => ({ requests: MAX_REQUESTS, completions: 0 }),
+  worstCase: () => ({ requests: MAX_CLOCK_REQUESTS, completions: 0 }),
   *judge(testCase, ctx) {
     const clock = clockOf(ctx, testCase);
     if (clock === undefined) return unknown('inconclusive', 'the cluster file has no such clock', [], { because: 'not-declared' });

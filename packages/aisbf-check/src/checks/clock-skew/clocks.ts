@@ -12,7 +12,7 @@ const MAX_READINGS = 3;
 const LATE_READINGS = 2;
 const DATE_REFRESH_MS = 1_250;
 /** The maximum number of requests for one clock. */
-export const MAX_REQUESTS = MAX_READINGS + LATE_READINGS;
+export const MAX_CLOCK_REQUESTS = MAX_READINGS + LATE_READINGS;
 
 /** A server whose clock is compared with the others. */
 export interface Clock {
@@ -35,7 +35,7 @@ const NOW_KEY_QUERY = { sql: 'SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) A
 export type ClockRequest = HttpRequest | RedisRequest | SqlRequest;
 
 /** Returns the probe for the nth reading of a clock. Other checks send a node's first probe too, so it costs nothing extra. */
-export function readingOf(ctx: CheckContext, { kind, name }: Clock, nth: number): ClockRequest {
+export function clockRequest(ctx: CheckContext, { kind, name }: Clock, nth: number): ClockRequest {
   const keySuffix = nth === 0 ? {} : { nth };
   if (kind === 'redis') return redisRequest({ name: 'time' }, nth);
   if (kind === 'mysql') return sqlRequest({ title: 'of its clock', sql: NOW_SQL, asks: NOW_KEY_QUERY, ...keySuffix });
@@ -44,7 +44,7 @@ export function readingOf(ctx: CheckContext, { kind, name }: Clock, nth: number)
 
 /** Returns the probes for the immediate readings after the first. */
 export const furtherReadingsOf = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
-  Array.from({ length: MAX_READINGS - 1 }, (_, index) => readingOf(ctx, clock, index + 1));
+  Array.from({ length: MAX_READINGS - 1 }, (_, index) => clockRequest(ctx, clock, index + 1));
 
 /** Returns the probes for the delayed readings. Redis and MySQL need none, because they never report a stale time. */
 export function lateReadingsOf(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {

@@ -2,7 +2,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { type Bounds, type Skew, seeminglyApart, skewOf, surelyTogether } from './bounds.js';
 import { type Clock, furtherReadingsOf, lateReadingsOf } from './clocks.js';
-import { type Time, type Times, timesTold } from './times.js';
+import { type AllClockReadings, type ClockReadings, collectClockReadings } from './times.js';
 
 /** The skew of a clock relative to one other clock. */
 export interface Comparison {
@@ -12,8 +12,8 @@ export interface Comparison {
 }
 
 /** The readings of one clock (`own`), and its skew relative to every other clock that reported a time. */
-export interface Compared {
-  readonly own: Time | undefined;
+export interface ClockComparison {
+  readonly own: ClockReadings | undefined;
   readonly others: readonly Comparison[];
   /** How far the clock of this machine was adjusted during the readings. */
   readonly ownClockSetMs: number;
@@ -21,7 +21,7 @@ export interface Compared {
 
 const isSame = (clock: Clock, other: Clock): boolean => clock.kind === other.kind && clock.name === other.name;
 
-const comparisons = ({ all }: Times, clock: Clock, bounds: Bounds): readonly Comparison[] =>
+const comparisons = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): readonly Comparison[] =>
   all.flatMap((other) =>
     other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(bounds, other.bounds) }],
   );
@@ -32,19 +32,19 @@ const isUndecided = ({ skew }: Comparison, max: number): boolean => !seeminglyAp
 /** True if the clock appears to be behind, but its timestamp may just be stale. */
 const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
 
-const countReadings = ({ all }: Times): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
+const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
 
 /**
  * Compares a clock with all others, and reads it again while that can change the outcome. Other test cases do the same for their clocks,
  * so this returns only after a turn without any new reading.
  */
-export function* compared(ctx: CheckContext, clock: Clock): Judging<Compared> {
+export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
   const max = ctx.cluster.limits.maxClockSkewMs;
   const further = furtherReadingsOf(ctx, clock).values();
   const late = lateReadingsOf(ctx, clock).values();
   let previousReadings = 0;
   for (let turn = 1; ; turn++) {
-    const times = yield* timesTold(ctx, turn);
+    const times = yield* collectClockReadings(ctx, turn);
     const own = times.all.find((one) => isSame(one.clock, clock));
     const others = own?.bounds === undefined ? [] : comparisons(times, clock, own.bounds);
     const isPossiblyStale = others.some((one) => mayBeStale(one, max));

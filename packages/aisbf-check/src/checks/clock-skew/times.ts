@@ -5,10 +5,10 @@ import { judgeJson } from '../core/judge-json.js';
 import { afterAll, type Judging } from '../core/judging.js';
 import { shared } from '../core/shared.js';
 import { type Bounds, boundsFrom } from './bounds.js';
-import { type Clock, clocksOf, furtherReadingsOf, lateReadingsOf, readingOf } from './clocks.js';
+import { type Clock, clockRequest, clocksOf, furtherReadingsOf, lateReadingsOf } from './clocks.js';
 
 /** The readings of one clock. */
-export interface Time {
+export interface ClockReadings {
   readonly clock: Clock;
   /** The probes that were actually sent. */
   readonly readings: readonly Observation[];
@@ -16,8 +16,8 @@ export interface Time {
   readonly bounds: Bounds | undefined;
 }
 
-export interface Times {
-  readonly all: readonly Time[];
+export interface AllClockReadings {
+  readonly all: readonly ClockReadings[];
   /**
    * How far the wall clock of this machine was adjusted during the readings, in milliseconds. Offsets are measured against a monotonic
    * clock, but a server on this machine is adjusted too and then seems to differ from servers that were read earlier.
@@ -39,10 +39,10 @@ function localClockAdjustmentMs(readings: readonly Observation[]): number {
 }
 
 /** Collects the readings of all clocks once no test case waits for a probe. The result is shared among test cases for each turn. */
-export const timesTold = shared(String, function* (ctx, _turn: number): Judging<Times> {
+export const collectClockReadings = shared(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();
-  const all = clocksOf(ctx).map((clock): Time => {
-    const requests = [readingOf(ctx, clock, 0), ...furtherReadingsOf(ctx, clock), ...lateReadingsOf(ctx, clock)];
+  const all = clocksOf(ctx).map((clock): ClockReadings => {
+    const requests = [clockRequest(ctx, clock, 0), ...furtherReadingsOf(ctx, clock), ...lateReadingsOf(ctx, clock)];
     const readings = requests.flatMap(({ key }) => responses.get(key) ?? []).filter(({ outcome }) => outcome.kind !== 'withheld');
     return { clock, readings, bounds: boundsFrom(readings.filter((one) => isFromTargetClock(ctx, one))) };
   });

@@ -1,20 +1,20 @@
-import { hasForgotten } from '../../contracts/dashboard.js';
+import { hasReloadedConfig } from '../../contracts/dashboard.js';
 import type { Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { noneDeclared, toDeclare } from '../core/declare.js';
+import { declarationHint, noneDeclared } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
 import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../core/results.js';
-import { type ChangeWords, judgeChanges } from '../scenarios/changes.js';
-import { notForHere } from '../scenarios/convergence.js';
+import { type ChangeRules, judgeChanges } from '../scenarios/changes.js';
+import { whyChangesAreForbidden } from '../scenarios/convergence.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
 import type { ConfigConvergenceKind } from './kind.js';
-import { judgeLost } from './lost.js';
-import { type Person, personOf } from './person.js';
+import { judgeLostChange } from './lost.js';
+import { type DashboardUser, dashboardTestUser } from './person.js';
 import { MAX_ANCHORS, savesOf } from './saves.js';
-import { mostOfSeries } from './series.js';
+import { maxSeriesRequests } from './series.js';
 
 const CHECK = 'config-convergence';
 
@@ -25,21 +25,21 @@ function* excuseCachedListing(ctx: CheckContext, { node, first: reloads = [], as
     return notApplicable('inconclusive', reason, [listing.key], { because: 'reload-of-one-worker' });
   }
   const responses = yield* together(reloads.map((request) => attempt(answered(request))));
-  if (responses.some((response) => response.kind === 'value' && hasForgotten(response.value.view))) return undefined;
+  if (responses.some((response) => response.kind === 'value' && hasReloadedConfig(response.value.view))) return undefined;
   const reason = `${node} was not made to reload, and may show a cached listing`;
   return unknown('inconclusive', reason, [...reloads.map(({ key }) => key), listing.key], { because: 'config-frozen' });
 }
 
-const wordsFor = (ctx: CheckContext): ChangeWords => ({
-  shown: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
-  excuse: (watcher) => excuseCachedListing(ctx, watcher),
-  mustBeLetIn: true,
+const wordsFor = (ctx: CheckContext): ChangeRules => ({
+  expectations: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
+  explainOldState: (watcher) => excuseCachedListing(ctx, watcher),
+  requiresAccess: true,
 });
 
-function* judgeNode(ctx: CheckContext, user: Person, node: string): Judging<TestResult<ConfigConvergenceKind>> {
+function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
   const { lost, landed } = yield* savesOf(ctx, user);
   const lostOnNode = lost.find(({ anchor }) => anchor === node);
-  if (lostOnNode !== undefined) return yield* judgeLost(lostOnNode);
+  if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
   if (landed === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
   const result = yield* judgeChanges(landed.question, node, wordsFor(ctx));
@@ -60,21 +60,22 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
     if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
     if (writableUsers(ctx).length === 0) return noneDeclared('testUser');
-    if (personOf(ctx) === undefined) return `needs the dashboard login of the dedicated test user; ${toDeclare('dashboard')}`;
-    return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : notForHere(ctx);
+    if (dashboardTestUser(ctx) === undefined)
+      return `needs the dashboard login of the dedicated test user; ${declarationHint('dashboard')}`;
+    return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
   needs: () => [['mutates']],
   cells(ctx) {
-    const identity = personOf(ctx)?.identity.id ?? '';
+    const identity = dashboardTestUser(ctx)?.identity.id ?? '';
     return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, identity }));
   },
   sharesCost: () => 'series',
   worstCase: (_testCase, ctx) => ({
-    requests: probedNodes(ctx.cluster).length * (1 + CONNECTIONS.most) + MAX_ANCHORS * mostOfSeries(ctx),
+    requests: probedNodes(ctx.cluster).length * (1 + CONNECTIONS.most) + MAX_ANCHORS * maxSeriesRequests(ctx),
     completions: 0,
   }),
   *judge({ node = '' }, ctx) {
-    const user = personOf(ctx);
+    const user = dashboardTestUser(ctx);
     if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
     return allowed(ctx, 'mutates') ? yield* judgeNode(ctx, user, node) : mutatesNotAllowed('something is saved');
   },

@@ -6,10 +6,10 @@ import { fail, notEvaluated, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import type { ConfigConvergenceKind } from './kind.js';
 import { lostRemoval, saveIn } from './saves.js';
-import type { Series } from './series.js';
+import type { SaveSeries } from './series.js';
 
 /** Evaluates a removal that the node confirmed while the declared database still holds the rotation. */
-function* judgeLostRemoval({ anchor, kept, question: request }: Series, lastMs: number): Judging<TestResult<ConfigConvergenceKind>> {
+function* judgeLostRemoval({ anchor, kept, question: request }: SaveSeries, lastMs: number): Judging<TestResult<ConfigConvergenceKind>> {
   const readFailure = withoutResponse(kept, (yield* observe(kept)).outcome);
   if (readFailure !== undefined) return readFailure;
   const evidence = [kept.key, request.key];
@@ -20,7 +20,7 @@ function* judgeLostRemoval({ anchor, kept, question: request }: Series, lastMs: 
 }
 
 /** Finds out why a dashboard save or removal on a node (`anchor`) did not reach the declared database. */
-export function* judgeLost(series: Series): Judging<TestResult<ConfigConvergenceKind>> {
+export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
   const { anchor, save, stored, question: request } = series;
   const observation = yield* observe(request);
   const removal = lostRemoval(observation);

@@ -5,22 +5,22 @@ import { writableUsers } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
 /** Prefix of the rotations that this tool creates. It also finds the leftovers of a killed run. */
-export const MARK = 'aisbf-check-';
+export const TEST_ROTATION_PREFIX = 'aisbf-check-';
 const LEFTOVER_MINUTES = 10;
 /** Any further leftovers are removed by the next run. */
 export const MAX_LEFTOVERS = 8;
 
 /** A SQL condition that matches the rows of one user. Its parameter is the username. */
-export const OWN = 'user_id IN (SELECT id FROM users WHERE username = ?)';
+export const OWNED_BY_USER_SQL = 'user_id IN (SELECT id FROM users WHERE username = ?)';
 
 /** A user's dashboard account together with the same user's API identity. */
-export interface Person {
+export interface DashboardUser {
   readonly account: DashboardAccount;
   readonly identity: Identity;
 }
 
 /** The dedicated test user with its dashboard login; undefined if the cluster file lacks either. */
-export function personOf(ctx: CheckContext): Person | undefined {
+export function dashboardTestUser(ctx: CheckContext): DashboardUser | undefined {
   for (const identity of writableUsers(ctx)) {
     const account = ctx.cluster.dashboards?.find(({ username }) => username === identity.username);
     if (account !== undefined) return { account, identity };
@@ -29,9 +29,9 @@ export function personOf(ctx: CheckContext): Person | undefined {
 }
 
 /** Returns the query for rotations that killed runs left in the database. */
-export const leftoversRequest = ({ identity }: Person): SqlRequest =>
+export const leftoversRequest = ({ identity }: DashboardUser): SqlRequest =>
   sqlRequest({
     title: 'rotations left by killed runs',
-    sql: `SELECT rotation_id AS id FROM user_rotations WHERE rotation_id LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${OWN} LIMIT ${MAX_LEFTOVERS}`,
-    params: [`${MARK}%`, identity.username ?? ''],
+    sql: `SELECT rotation_id AS id FROM user_rotations WHERE rotation_id LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${OWNED_BY_USER_SQL} LIMIT ${MAX_LEFTOVERS}`,
+    params: [`${TEST_ROTATION_PREFIX}%`, identity.username ?? ''],
   });

@@ -6,14 +6,14 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
-import { leftoversRequest, type Person } from './person.js';
-import { type Series, saveSeries } from './series.js';
+import { type DashboardUser, leftoversRequest } from './person.js';
+import { type SaveSeries, saveSeries } from './series.js';
 
 /** An anchor is the node on whose dashboard the change is made. At most this many are tried until a change reaches the database. */
 export const MAX_ANCHORS = 3;
 
 /** Returns the ids of rotations that killed runs left behind. Ends the test case if the database cannot be read. */
-function* leftoversOf(user: Person): Judging<readonly string[]> {
+function* leftoversOf(user: DashboardUser): Judging<readonly string[]> {
   const { question: request, outcome } = yield* observe(leftoversRequest(user));
   const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) end(noResponse);
@@ -44,9 +44,9 @@ const reachedDatabase = (observation: Observation): boolean =>
 
 export interface Saves {
   /** The attempts in which the save or the removal did not reach the declared database. */
-  readonly lost: readonly Series[];
+  readonly lost: readonly SaveSeries[];
   /** The attempt in which both did. */
-  readonly landed: Series | undefined;
+  readonly landed: SaveSeries | undefined;
 }
 
 /**
@@ -54,7 +54,7 @@ export interface Saves {
  * if no dashboard accepts the login.
  */
 export const savesOf = shared(
-  ({ account }: Person) => account.id,
+  ({ account }: DashboardUser) => account.id,
   function* (ctx: CheckContext, user): Judging<Saves> {
     const leftovers = yield* leftoversOf(user);
     const open = yield* openDashboards(ctx, user.account);
@@ -62,7 +62,7 @@ export const savesOf = shared(
       const closed = yield* closedDashboards(ctx, user.account);
       end(closed ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, open.evidence));
     }
-    const lost: Series[] = [];
+    const lost: SaveSeries[] = [];
     for (const anchor of open.value.slice(0, MAX_ANCHORS)) {
       const series = saveSeries(ctx, user, anchor, leftovers);
       if (reachedDatabase(yield* observe(series.question))) return { lost, landed: series };

@@ -1,28 +1,28 @@
 import { digest } from '../../model/key.js';
-import type { Change, ConvergenceRequest, HttpRequest, Sight, SqlRequest, Watcher } from '../../model/probe-request.js';
+import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, SqlRequest, Watcher } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
-import { mostSends } from '../core/retries.js';
+import { maxPollsWithin } from '../core/retries.js';
 import { convergenceRequest } from '../probes/convergence.js';
 import { reloadRequest, removeRotation, saveRotation } from '../probes/dashboard.js';
 import { asIdentity, getRequest, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
-import { windowMs } from '../scenarios/convergence.js';
-import { MARK, MAX_LEFTOVERS, OWN, type Person } from './person.js';
+import { convergenceWindowMs } from '../scenarios/convergence.js';
+import { type DashboardUser, MAX_LEFTOVERS, OWNED_BY_USER_SQL, TEST_ROTATION_PREFIX } from './person.js';
 
 type ChangeName = 'saved' | 'removed';
 
-const rotationQuery = ({ identity }: Person, id: string, name: ChangeName): SqlRequest =>
+const rotationQuery = ({ identity }: DashboardUser, id: string, name: ChangeName): SqlRequest =>
   sqlRequest({
     title: `rotation there, after it was ${name}`,
-    sql: `SELECT rotation_id AS id FROM user_rotations WHERE rotation_id = ? AND ${OWN}`,
+    sql: `SELECT rotation_id AS id FROM user_rotations WHERE rotation_id = ? AND ${OWNED_BY_USER_SQL}`,
     params: [id, identity.username ?? ''],
     nth: name,
   });
 
 /** Returns a watcher that polls the user's model listing on a node. Each change gets its own probe key, because the response differs. */
-function nodeWatcher(ctx: CheckContext, { account, identity }: Person, node: string, id: string, name: ChangeName): Watcher {
-  const listed = (present: boolean): Sight => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
+function nodeWatcher(ctx: CheckContext, { account, identity }: DashboardUser, node: string, id: string, name: ChangeName): Watcher {
+  const listed = (present: boolean): ResponseCondition => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
   return {
     node,
     // A node caches a user's configuration. Without a reload it would keep serving the earlier listing.
@@ -38,19 +38,19 @@ function nodeWatcher(ctx: CheckContext, { account, identity }: Person, node: str
   };
 }
 
-function changeOf(ctx: CheckContext, user: Person, id: string, name: ChangeName, make: HttpRequest): Change {
+function changeOf(ctx: CheckContext, user: DashboardUser, id: string, name: ChangeName, make: HttpRequest): Change {
   const nodes = probedNodes(ctx.cluster).map((node) => nodeWatcher(ctx, user, node.id, id, name));
-  const stored = (present: boolean): Sight => ({ kind: 'rows', present });
+  const stored = (present: boolean): ResponseCondition => ({ kind: 'rows', present });
   const databaseWatcher: Watcher = {
     ask: rotationQuery(user, id, name),
     until: stored(name === 'saved'),
     meanwhile: stored(name !== 'saved'),
   };
-  return { name, make, withinMs: windowMs(ctx), watchers: [databaseWatcher, ...nodes] };
+  return { name, make, withinMs: convergenceWindowMs(ctx), watchers: [databaseWatcher, ...nodes] };
 }
 
 /** The probes that save an empty rotation on one node's dashboard, remove it again, and verify both changes. */
-export interface Series {
+export interface SaveSeries {
   /** The node whose dashboard is used. */
   readonly anchor: string;
   readonly save: HttpRequest;
@@ -63,11 +63,11 @@ export interface Series {
 }
 
 /** @param leftovers the ids of rotations left by killed runs, which are removed first */
-export function saveSeries(ctx: CheckContext, user: Person, anchor: string, leftovers: readonly string[]): Series {
+export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: string, leftovers: readonly string[]): SaveSeries {
   const { account, identity } = user;
-  const id = `${MARK}${digest([ctx.seed, anchor])}`;
+  const id = `${TEST_ROTATION_PREFIX}${digest([ctx.seed, anchor])}`;
   const remove = (rotationId: string): HttpRequest => removeRotation(ctx, anchor, account, rotationId);
-  const save = saveRotation(ctx, anchor, account, id, { model_name: `${MARK}${ctx.seed}`, providers: [] });
+  const save = saveRotation(ctx, anchor, account, id, { model_name: `${TEST_ROTATION_PREFIX}${ctx.seed}`, providers: [] });
   const request = convergenceRequest({
     title: `a rotation of ${identity.username ?? ''} saved on the dashboard of ${anchor}, and removed`,
     effect: 'mutates',
@@ -80,7 +80,7 @@ export function saveSeries(ctx: CheckContext, user: Person, anchor: string, left
   const manualTeardown = sqlRequest({
     title: 'rotation removed by hand',
     effect: 'mutates',
-    sql: `DELETE FROM user_rotations WHERE rotation_id = ? AND ${OWN} LIMIT 1`,
+    sql: `DELETE FROM user_rotations WHERE rotation_id = ? AND ${OWNED_BY_USER_SQL} LIMIT 1`,
     params: [id, identity.username ?? ''],
   });
   return {
@@ -93,7 +93,7 @@ export function saveSeries(ctx: CheckContext, user: Person, anchor: string, left
 }
 
 /** Returns the maximum number of requests of one series. Each node is reloaded and polled for each change, and reloaded again at the end. */
-export function mostOfSeries(ctx: CheckContext): number {
+export function maxSeriesRequests(ctx: CheckContext): number {
   const nodes = probedNodes(ctx.cluster).length;
-  return MAX_LEFTOVERS + 2 * (1 + nodes * 2 * mostSends(windowMs(ctx))) + 1 + nodes;
+  return MAX_LEFTOVERS + 2 * (1 + nodes * 2 * maxPollsWithin(convergenceWindowMs(ctx))) + 1 + nodes;
 }

@@ -5,7 +5,7 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 const splitSqlList = (list: string): readonly string[] => list.match(/(?:\((?:[^()]|\([^()]*\))*\)|'[^']*'|[^,])+/g) ?? [];
 
 /** Returns the column names of one of this tool's SELECT statements, or an empty list if the SQL does not name them. */
-export function columnsOf(sql: string): readonly string[] {
+export function selectedColumnsOf(sql: string): readonly string[] {
   const [, list = ''] = /^\s*SELECT\s+(?:DISTINCT\s+)?(.+?)(?:\s+FROM\s|$)/is.exec(sql) ?? [];
   return splitSqlList(list).flatMap((part) => /(\w+)\s*$/.exec(part)?.[1] ?? []);
 }
@@ -14,7 +14,7 @@ export function columnsOf(sql: string): readonly string[] {
  * Guards against stored records of older versions, whose SQL for the same probe may have selected fewer columns. If the stored rows lack a
  * column that the current request needs, the probe counts as not sent. Any other observation is returned unchanged.
  */
-export function asAskedToday(request: ProbeRequest, observation: Observation): Observation {
+export function withheldIfColumnsMissing(request: ProbeRequest, observation: Observation): Observation {
   const { question, outcome } = observation;
   if (request.kind !== 'sql' || question.kind !== 'sql' || question.sql === request.sql) return observation;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return observation;
@@ -22,7 +22,7 @@ export function asAskedToday(request: ProbeRequest, observation: Observation): O
   const missingColumns =
     row === undefined
       ? []
-      : columnsOf(request.sql).filter((column) => !(column in row) && request.optionalColumns?.includes(column) !== true);
+      : selectedColumnsOf(request.sql).filter((column) => !(column in row) && request.optionalColumns?.includes(column) !== true);
   if (missingColumns.length === 0) return observation;
   const detail = `the record is from a version that did not read ${missingColumns.join(', ')}`;
   return { ...observation, outcome: { kind: 'withheld', because: 'not-asked', detail } };

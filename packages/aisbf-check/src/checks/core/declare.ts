@@ -98,7 +98,8 @@ const ALL_DECLARATIONS: readonly Declaration[] = Object.values(DECLARATIONS);
 export const declarationOf = (key: string): Declaration | undefined => ALL_DECLARATIONS.find((one) => one.key === key);
 
 /** Returns the end of a message that says what to add: `add mysql: { url: ... }`. */
-export const toDeclare = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
+export const declarationHint = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
 
 /** Returns the reason why a check does not apply: `the cluster file has no MySQL; add mysql: { url: ... }`. */
-export const noneDeclared = (name: DeclarationName): string => `the cluster file has no ${DECLARATIONS[name].what}; ${toDeclare(name)}`;
+export const noneDeclared = (name: DeclarationName): string =>
+  `the cluster file has no ${DECLARATIONS[name].what}; ${declarationHint(name)}`;

@@ -1,6 +1,6 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { canGoOn, type Judging, type Responses } from './judging.js';
+import { canResume, type Judging, type Responses } from './judging.js';
 
 /** A generator that has not finished, and the probes that it waits for. */
 interface WaitingTask {
@@ -18,7 +18,7 @@ const STEP_LIMIT_MESSAGE = `it still waits for probes after ${MAX_STEPS} steps`;
  * The driver sends nothing: its caller sends the returned probes and calls it again.
  * @see Judging
  */
-export class Drive {
+export class CheckDriver {
   #waiting: WaitingTask[] = [];
   /** The probe lists that were yielded since probes were last returned to the caller. */
   #newlyAwaited = new Set<readonly ProbeRequest[]>();
@@ -57,8 +57,8 @@ export class Drive {
     // Test cases that share work yield the same list object, so each list is examined only once.
     const readiness = new Map<readonly ProbeRequest[], boolean>();
     const isReady = (wanted: readonly ProbeRequest[]): boolean => {
-      if (wanted.length === 1) return canGoOn(responses, wanted);
-      const known = readiness.get(wanted) ?? canGoOn(responses, wanted);
+      if (wanted.length === 1) return canResume(responses, wanted);
+      const known = readiness.get(wanted) ?? canResume(responses, wanted);
       readiness.set(wanted, known);
       return known;
     };
@@ -123,7 +123,7 @@ export function replay<T>(work: Judging<T>, responses: Responses, substitute: (r
   for (let steps = 0; steps < MAX_STEPS; steps++) {
     if (step.done === true) return { value: step.value, missing: substitutes.size };
     const wanted = step.value;
-    if (!canGoOn(withSubstitutes, wanted)) for (const request of wanted) substitutes.set(request.key, substitute(request));
+    if (!canResume(withSubstitutes, wanted)) for (const request of wanted) substitutes.set(request.key, substitute(request));
     step = work.next(withSubstitutes);
   }
   throw new Error(STEP_LIMIT_MESSAGE);

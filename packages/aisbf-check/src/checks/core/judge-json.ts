@@ -1,10 +1,10 @@
 import type { Endpoint } from '../../contracts/contract.js';
 import type { Responded } from '../../contracts/exchange.js';
-import { maybeJson, responseView, responseWords } from '../../contracts/http-response.js';
+import { describeResponseBody, maybeJson, responseView } from '../../contracts/http-response.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { fail, unknown } from './results.js';
-import { turnedAway } from './without-response.js';
+import { rateLimitResult } from './without-response.js';
 
 /** The parsed body, or the test result (`verdict`) that explains why there is none. */
 export type JsonRead = { readonly kind: 'json'; readonly json: unknown } | { readonly kind: 'verdict'; readonly verdict: ProbeResult };
@@ -15,7 +15,7 @@ const asVerdict = (value: ProbeResult): JsonRead => ({ kind: 'verdict', verdict:
 export function judgeJson(request: HttpRequest, { http, reading }: Responded<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
   const evidence = [request.key];
   const view = responseView(http);
-  const limited = turnedAway(request, view);
+  const limited = rateLimitResult(request, view);
   if (limited !== undefined) return asVerdict(limited);
   const refusal = http.status === 200 ? undefined : reading.refusal;
   if (refusal !== undefined)
@@ -32,7 +32,7 @@ export function judgeJson(request: HttpRequest, { http, reading }: Responded<Pro
       unknown('inconclusive', `the response of ${request.path} is too long to keep`, evidence, { because: 'body-too-large' }),
     );
   if (view.json === undefined || http.incomplete === true || (schema !== undefined && !schema.safeParse(view.json).success)) {
-    const reason = `${request.path} returned 200 with an unexpected body (${responseWords(http)})`;
+    const reason = `${request.path} returned 200 with an unexpected body (${describeResponseBody(http)})`;
     return asVerdict(fail('garbage', reason, evidence, { status: http.status }));
   }
   return { kind: 'json', json: view.json };

@@ -3,7 +3,7 @@ import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
-import { asAskedToday } from './as-asked-today.js';
+import { withheldIfColumnsMissing } from './as-asked-today.js';
 
 /** The outcomes of the probes that the run has sent so far. */
 export interface Responses {
@@ -56,7 +56,7 @@ export function* observe(request: ProbeRequest): Judging<Observation> {
   for (;;) {
     const responses: Responses = yield wanted;
     const observation = responses.get(request.key);
-    if (observation !== undefined) return asAskedToday(request, observation);
+    if (observation !== undefined) return withheldIfColumnsMissing(request, observation);
   }
 }
 
@@ -67,7 +67,7 @@ export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly
     const responses: Responses = yield pending;
     for (const request of pending) {
       const observation = responses.get(request.key);
-      if (observation !== undefined) found.set(request.key, asAskedToday(request, observation));
+      if (observation !== undefined) found.set(request.key, withheldIfColumnsMissing(request, observation));
     }
   }
   return requests.flatMap(({ key }) => found.get(key) ?? []);
@@ -88,7 +88,7 @@ export function* afterAll(): Judging<Responses> {
 }
 
 /** True if at least one of the awaited probes has an outcome. */
-export const canGoOn = (responses: Responses, wanted: readonly ProbeRequest[]): boolean =>
+export const canResume = (responses: Responses, wanted: readonly ProbeRequest[]): boolean =>
   wanted.some(({ key }) => responses.get(key) !== undefined);
 
 /** Runs generators concurrently, like `Promise.all`. If one of them calls {@link end}, the test case ends with that result. */
@@ -100,7 +100,7 @@ export function* together<T>(works: Iterable<Judging<T>>): Judging<readonly T[]>
     const pending = wanted.flat();
     const responses: Responses = yield pending;
     for (const part of parts) {
-      while (part.step.done !== true && (pending.length === 0 || canGoOn(responses, part.step.value))) {
+      while (part.step.done !== true && (pending.length === 0 || canResume(responses, part.step.value))) {
         part.step = part.work.next(responses);
         if (pending.length === 0) break;
       }

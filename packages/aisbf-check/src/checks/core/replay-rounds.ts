@@ -1,6 +1,6 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { Drive } from './drive.js';
+import { CheckDriver } from './drive.js';
 import type { Judging, Responses } from './judging.js';
 import { notSent } from './not-sent.js';
 
@@ -65,7 +65,7 @@ function roundsOf(observations: readonly Observation[]): readonly (readonly Obse
  */
 export function replayRounds<T>(works: readonly Judging<T>[], observations: readonly Observation[]): readonly Replayed<T>[] {
   const results: Replayed<T>[] = [];
-  const driver = new Drive();
+  const driver = new CheckDriver();
   const indexOfWork = new Map<Judging<unknown>, number>();
   const onError = (work: Judging<unknown>, error: unknown): void => {
     const index = indexOfWork.get(work);

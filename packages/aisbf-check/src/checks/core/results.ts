@@ -1,5 +1,5 @@
 import type { ResultData, ResultKind, ResultStatus, TestResult } from '../../model/test-result.js';
-import { DECLARATIONS, type DeclarationName, toDeclare } from './declare.js';
+import { DECLARATIONS, type DeclarationName, declarationHint } from './declare.js';
 
 type Evidence = readonly string[];
 type NoData = Readonly<Record<never, never>>;
@@ -55,7 +55,7 @@ export const undeclared: SkippedResultBuilder<DeclarationName> = (
   reason: string,
   evidence: Evidence = [],
   data: ResultData = {},
-) => needMissing(DECLARATIONS[name].key, `${reason}; ${toDeclare(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
+) => needMissing(DECLARATIONS[name].key, `${reason}; ${declarationHint(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
 
 const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>
   notEvaluated('withheld', `${reason}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });

@@ -5,7 +5,7 @@ const MAX_PAUSE_MS = 500;
 export const pauseAfter = (sent: number): number => Math.min(FIRST_PAUSE_MS * 2 ** (sent - 1), MAX_PAUSE_MS);
 
 /** Returns the maximum number of polls within this time, assuming that responses are instant. */
-export function mostSends(withinMs: number): number {
+export function maxPollsWithin(withinMs: number): number {
   let sends = 1;
   for (let elapsedMs = 0; elapsedMs < withinMs; sends++) elapsedMs += pauseAfter(sends);
   return sends;

@@ -1,7 +1,7 @@
 import { oncePer } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
-import { canGoOn, type Judging, type Responses } from './judging.js';
+import { canResume, type Judging, type Responses } from './judging.js';
 
 /** A generator that several test cases wait for. The first of them to be resumed with a useful response advances it. */
 interface SharedWork<T> {
@@ -39,7 +39,7 @@ function* join<T>(shared: SharedWork<T>): Judging<T> {
     if (step.done === true) return step.value;
     const responses: Responses = yield step.value;
     // Another test case may have advanced the generator in the meantime.
-    if (shared.step === step && (step.value.length === 0 || canGoOn(responses, step.value))) advance(shared, responses);
+    if (shared.step === step && (step.value.length === 0 || canResume(responses, step.value))) advance(shared, responses);
   }
 }
 

@@ -2,7 +2,7 @@ import type { ResponseView } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
 import { readResponse } from '../../contracts/reading.js';
 import type { Outcome } from '../../model/observation.js';
-import type { Sight, Step } from '../../model/probe-request.js';
+import type { ResponseCondition, Step } from '../../model/probe-request.js';
 
 const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -12,7 +12,7 @@ const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
   return Array.isArray(list) ? list : undefined;
 };
 
-function matchesListing(view: ResponseView, sight: Sight): boolean {
+function matchesListing(view: ResponseView, sight: ResponseCondition): boolean {
   if (sight.kind !== 'item' || view.status !== 200) return false;
   const list = listIn(view.json, sight.list);
   if (list === undefined) return false;
@@ -24,7 +24,7 @@ function matchesListing(view: ResponseView, sight: Sight): boolean {
  * Checks a polled response against the condition (`Sight`) that the poll waits for: a rejection, rows, or an item in a list. An unrelated
  * response, such as an error page, shows neither the presence nor the absence of an item.
  */
-export function shows(request: Step, outcome: Outcome, sight: Sight): boolean {
+export function shows(request: Step, outcome: Outcome, sight: ResponseCondition): boolean {
   if (outcome.kind !== 'answered') return false;
   if (sight.kind === 'refusal') return readResponse(request, outcome).refusal === sight.refusal;
   const response = outcome.answer;

@@ -74,7 +74,7 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
 }
 
 /** Returns a failure if the node applied its client rate limit to the request (HTTP 429), otherwise undefined. */
-export function turnedAway(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {
+export function rateLimitResult(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {
   if (view.status !== 429 || !clientRateLimitSchema.safeParse(view.json).success) return undefined;
   return fail('rate-limited', `${targetName(request)} rate-limits its clients`, [request.key], { by: 'client', status: view.status });
 }

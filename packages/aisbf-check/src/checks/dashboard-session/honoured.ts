@@ -6,10 +6,10 @@ import type { Judging } from '../core/judging.js';
 import { fail, notApplicable, pass, unknown } from '../core/results.js';
 import { sessionRequest } from '../probes/dashboard.js';
 import type { DashboardSessionKind } from './kind.js';
-import { type Group, sessionsOf } from './sessions.js';
+import { type SessionGroup, sessionsOf } from './sessions.js';
 
 /** Returns the group that contains more than half of the nodes, if there is one. */
-function majorityOf(groups: readonly Group[]): Group | undefined {
+function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
   const nodeCount = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return groups.find(({ nodes }) => nodes.length * 2 > nodeCount);
 }

@@ -5,14 +5,14 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { loginRequest } from '../probes/dashboard.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import type { DashboardSessionKind } from './kind.js';
 
 /** Tests whether an account can log in to the dashboard of a node. */
 export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const request = loginRequest(ctx, node, account);
-  const { http, view } = yield* admitted(request);
+  const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
   const evidence = [request.key];
   const meaning = loginMeaning(view, headers['location']);

@@ -6,7 +6,7 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { sessionRequest } from '../probes/dashboard.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
 
 /** An anchor is a node whose session is presented to all nodes. 3 are enough for a majority and keep the number of requests linear. */
@@ -15,7 +15,7 @@ export const MAX_ANCHORS = 3;
 /** Returns whether `node` accepts the session that `issuer` created. Ends the test case if the response shows neither. */
 function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, issuer: string): Judging<boolean> {
   const request = sessionRequest(ctx, node, account, issuer);
-  const { http, view } = yield* admitted(request);
+  const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
   const meaning = sessionMeaning(view, headers['location']);
   if (meaning !== 'unknown') return meaning === 'honoured';
@@ -36,7 +36,7 @@ function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount,
 }
 
 /** Nodes that accept the same sessions. */
-export interface Group {
+export interface SessionGroup {
   readonly accepted: readonly string[];
   readonly nodes: readonly string[];
 }
@@ -47,10 +47,10 @@ export interface Sessions {
   readonly anchors: readonly string[];
   /** For each node, the anchors whose sessions it accepts, or the result that explains why this is unknown. */
   readonly accepted: ReadonlyMap<string, Attempt<readonly string[]>>;
-  readonly groups: readonly Group[];
+  readonly groups: readonly SessionGroup[];
 }
 
-function groupsOf(accepted: Sessions['accepted']): readonly Group[] {
+function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
   const groups = new Map<string, { readonly accepted: readonly string[]; readonly nodes: string[] }>();
   for (const [node, outcome] of accepted) {
     if (outcome.kind === 'ended') continue;

@@ -3,7 +3,7 @@ import { noneDeclared } from '../core/declare.js';
 import { judgeConnections } from './connections.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLocks } from './locks.js';
-import { mostUsageChats } from './lost-usage.js';
+import { maxUsageChats } from './lost-usage.js';
 import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from './speed.js';
 import { STALL_REQUESTS } from './stalls.js';
 import { tableRequests } from './tables.js';
@@ -36,7 +36,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
   worstCase({ part }, ctx) {
     if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
-    const completions = mostUsageChats(ctx);
+    const completions = maxUsageChats(ctx);
     return { requests: MAX_REQUESTS_BY_PART[part] + tableRequests(ctx) + 3 * completions + Math.min(1, completions), completions };
   },
   judge({ part }, ctx) {

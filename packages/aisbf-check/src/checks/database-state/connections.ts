@@ -8,7 +8,7 @@ import { judgeInterruptions } from './interruptions.js';
 import type { DatabaseStateKind } from './kind.js';
 import { refusalsFor } from './refusals.js';
 import { connectionsRequest, settingsRequest } from './requests.js';
-import { numberIn } from './variables.js';
+import { numericMysqlVariable } from './variables.js';
 
 /**
  * Tests whether MySQL hit its connection limit during the run: it refused one of this tool's accounts, or its own counter of refusals rose.
@@ -20,10 +20,10 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   const [refusal] = refusalsFor(responses, 'store-connection-limit');
   const last = yield* observe(connectionsRequest('last'));
   const refusalCount = (status: Observation | undefined): number | undefined =>
-    status && numberIn(status, 'connection_errors_max_connections');
+    status && numericMysqlVariable(status, 'connection_errors_max_connections');
   const refused = Math.max(0, (refusalCount(last) ?? 0) - (refusalCount(first) ?? refusalCount(last) ?? 0));
-  const maxConnections = settings && numberIn(settings, 'max_connections');
-  const openConnections = numberIn(last, 'threads_connected');
+  const maxConnections = settings && numericMysqlVariable(settings, 'max_connections');
+  const openConnections = numericMysqlVariable(last, 'threads_connected');
   const data = {
     refused,
     ...omitUndefined({ maxConnections, openConnections }),

@@ -4,8 +4,8 @@ import type { TestResult } from '../../model/test-result.js';
 import type { Responses } from '../core/judging.js';
 import { fail } from '../core/results.js';
 import type { DatabaseStateKind } from './kind.js';
-import { ownErrorsIn } from './tables.js';
-import { numberIn } from './variables.js';
+import { internalErrorsIn } from './tables.js';
+import { numericMysqlVariable } from './variables.js';
 
 /** The status counters in which MySQL and MariaDB count the work that they abort. */
 const COUNTERS = [
@@ -26,15 +26,17 @@ const MAX_ERRORS_ON_ONE_NODE = 3;
  */
 export function judgeInterruptions(first: Observation, last: Observation, responses: Responses): TestResult<DatabaseStateKind> | undefined {
   const evidence = [last.question.key, first.question.key];
-  const uptime = numberIn(last, 'uptime');
+  const uptime = numericMysqlVariable(last, 'uptime');
   // Uptime is in whole seconds, so 1 is added for rounding.
   if (uptime !== undefined && 1000 * (uptime + 1) < last.atMs - first.atMs - first.durationMs)
     return fail('restarted', `at the end of the run MySQL had been up for ${uptime} s`, evidence);
-  const errors = ownErrorsIn(responses);
+  const errors = internalErrorsIn(responses);
   const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
   if (errors.length === 0 || (nodes.size < 2 && errors.length > MAX_ERRORS_ON_ONE_NODE)) return undefined;
   for (const { code, names, what } of COUNTERS) {
-    const increases = names.map((name) => (numberIn(last, name) ?? 0) - (numberIn(first, name) ?? Number.POSITIVE_INFINITY));
+    const increases = names.map(
+      (name) => (numericMysqlVariable(last, name) ?? 0) - (numericMysqlVariable(first, name) ?? Number.POSITIVE_INFINITY),
+    );
     const rise = sum(increases.filter((increase) => increase > 0));
     if (rise >= Math.max(2, errors.length))
       return fail(

@@ -25,7 +25,7 @@ function nodesToCount(ctx: CheckContext) {
 }
 
 /** Returns the maximum number of chats. The usage rows are counted before and after each one. */
-export const mostUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToCount(ctx).length;
+export const maxUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToCount(ctx).length;
 
 interface ChatCount {
   readonly node: string;

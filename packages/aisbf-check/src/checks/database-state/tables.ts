@@ -1,5 +1,5 @@
 import { type Exchange, exchangeOf, httpExchanges } from '../../contracts/exchange.js';
-import { saysMissing } from '../../model/mysql-missing.js';
+import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -32,7 +32,7 @@ function* judgeReadable(ctx: CheckContext): Judging<Result> {
   if (reads.every(({ lost }) => lost !== undefined)) return undefined;
   const denied = reads.filter(({ request, lost }) => lost === 'store-denied' && request.account === 'nodes');
   const broken = reads.filter(
-    ({ lost, reading }) => lost === 'store-error' && !saysMissing(reading.words) && !INTERRUPTED.test(reading.words),
+    ({ lost, reading }) => lost === 'store-error' && !isMissingTableOrColumnError(reading.words) && !INTERRUPTED.test(reading.words),
   );
   const failing = denied.length > 0 ? denied : broken;
   const [first] = failing;
@@ -73,12 +73,12 @@ function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Res
 }
 
 /** Returns the HTTP 500 responses that came from a node or its store, not from a provider or a proxy. */
-export const ownErrorsIn = (responses: Responses): readonly Exchange[] =>
+export const internalErrorsIn = (responses: Responses): readonly Exchange[] =>
   httpExchanges(responses.all()).filter(({ reading }) => reading.status === 500 && ['node', 'store'].includes(reading.author));
 
 /** If most nodes return internal errors, looks for unreadable tables and malformed rows. Otherwise it sends nothing. */
 export function* judgeTables(ctx: CheckContext, responses: Responses): Judging<Result> {
-  const errors = ownErrorsIn(responses);
+  const errors = internalErrorsIn(responses);
   const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
   if (2 * nodes.size <= probedNodes(ctx.cluster).length) return undefined;
   return (yield* judgeReadable(ctx)) ?? (yield* judgeRows(ctx, errors));

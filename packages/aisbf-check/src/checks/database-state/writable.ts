@@ -10,7 +10,7 @@ import { refusalsFor } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';
 import { judgeTables } from './tables.js';
 import { judgeUsage, usageBefore } from './usage.js';
-import { textIn } from './variables.js';
+import { mysqlVariable } from './variables.js';
 
 const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only'];
 
@@ -43,7 +43,7 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   }
   const noResponse = withoutResponse(settings.question, settings.outcome);
   if (noResponse !== undefined) return noResponse;
-  const isReadOnly = READ_ONLY_VARIABLES.some((name) => !['OFF', '0', undefined].includes(textIn(settings, name)));
+  const isReadOnly = READ_ONLY_VARIABLES.some((name) => !['OFF', '0', undefined].includes(mysqlVariable(settings, name)));
   const evidence = [settings.question.key];
   if (denied !== undefined) return denied;
   const unusable = yield* judgeTables(ctx, responses);

@@ -8,8 +8,8 @@ import { needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../
 import { chatCost } from '../scenarios/chat-cells.js';
 import { routeChat, subjectOf } from '../scenarios/route-chat.js';
 import { responseKeys } from './cached-response.js';
-import { AGAIN, chatAgain, confirmRepeats, hidesRepeats, servedFromCache } from './confirm-repeats.js';
-import { cachedForMs, countedChat, rowsOf, waitFor, withRowsCounted } from './count-rows.js';
+import { CONFIRMATION_ROUNDS, chatAgain, confirmRepeats, hidesRepeats, servedFromCache } from './confirm-repeats.js';
+import { cachedForMs, countedChat, extraRowWaitMs, newUsageRows, withRowsCounted } from './count-rows.js';
 import type { DuplicateChatsKind } from './kind.js';
 import { countedCases } from './subjects.js';
 
@@ -24,11 +24,11 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   if (sent === undefined) return verdict;
   const ms = Math.round(sent.observation.durationMs);
   // This rebuilds the probe that counted the rows around the chat. Its key does not depend on the wait, so nothing is sent again.
-  const bracket = countedChat(subject.chat, sent.question, waitFor(ms));
+  const bracket = countedChat(subject.chat, sent.question, extraRowWaitMs(ms));
   const evidence = [sent.question.key, bracket.key];
   if (verdict.status !== 'pass')
     return unknown('inconclusive', `the chat did not complete: ${verdict.reason}`, evidence, { because: 'no-completion' });
-  const rows = yield* rowsOf(bracket);
+  const rows = yield* newUsageRows(bracket);
   if (rows === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence);
   const first = { ...subject.chat, keyOf, ms, evidence };
   if (rows >= 2) return yield* confirmRepeats(ctx, first, [rows]);
@@ -68,7 +68,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
   worstCase(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const { requests, completions } = chatCost(ctx, testCase);
-    return { requests: requests + 10 + 8 * AGAIN, completions: completions + 1 + 2 * AGAIN };
+    return { requests: requests + 10 + 8 * CONFIRMATION_ROUNDS, completions: completions + 1 + 2 * CONFIRMATION_ROUNDS };
   },
   *judge(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('executions are counted by the usage rows of a completion');

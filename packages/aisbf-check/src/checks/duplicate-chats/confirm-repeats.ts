@@ -4,12 +4,12 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, notApplicable } from '../core/results.js';
-import { chatRequest, ownCandidates } from '../probes/chat.js';
+import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { countOf } from '../scenarios/canary-row.js';
 import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
 import type { ResponseKeyOf } from './cached-response.js';
-import { cachedForMs, countedChat, rowsOf, waitFor } from './count-rows.js';
+import { cachedForMs, countedChat, extraRowWaitMs, newUsageRows } from './count-rows.js';
 import type { DuplicateChatsKind } from './kind.js';
 
 type Result = TestResult<DuplicateChatsKind>;
@@ -25,10 +25,10 @@ const IDLE_FACTOR = 10;
 const MAX_IDLE_MS = 10_000;
 
 /** The number of direct and balanced chat pairs. Other users of the token are unlikely to add a row at the right moment each time. */
-export const AGAIN = 2;
+export const CONFIRMATION_ROUNDS = 2;
 
 /** The first counted chat, with everything needed to send more chats like it. */
-export interface First extends CountedChat {
+export interface FirstCountedChat extends CountedChat {
   readonly keyOf: ResponseKeyOf;
   /** The duration of the chat. */
   readonly ms: number;
@@ -44,28 +44,28 @@ interface ChatTraces {
 
 const NO_TRACES: ChatTraces = { rows: 0, cachedMs: 0, keys: [] };
 
-const similarChatOptions = ({ identity, model }: First, nth: string) => ({
+const similarChatOptions = ({ identity, model }: FirstCountedChat, nth: string) => ({
   identity,
   model,
-  providers: ownCandidates(model, identity),
+  providers: directProvidersOf(model, identity),
   nth,
 });
 
-function* sendAndCount(first: First, chat: HttpRequest | undefined, cacheKey?: string): Judging<ChatTraces> {
+function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, cacheKey?: string): Judging<ChatTraces> {
   if (chat === undefined) return NO_TRACES;
-  const bracket = countedChat(first, chat, waitFor(first.ms), cacheKey);
-  const rows = (yield* rowsOf(bracket)) ?? 0;
+  const bracket = countedChat(first, chat, extraRowWaitMs(first.ms), cacheKey);
+  const rows = (yield* newUsageRows(bracket)) ?? 0;
   return { rows, cachedMs: yield* cachedForMs(bracket, yield* observe(chat)), keys: [chat.key] };
 }
 
 /** Sends and counts one more chat through the balancer. */
-export const chatAgain = (ctx: CheckContext, first: First, nth: string): Judging<ChatTraces> =>
+export const chatAgain = (ctx: CheckContext, first: FirstCountedChat, nth: string): Judging<ChatTraces> =>
   sendAndCount(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similarChatOptions(first, nth) }), first.keyOf(nth));
 
 /** Counts a chat sent directly to a node. If that leaves exactly 1 row, also counts one through the balancer. */
 function* countDirectAndBalanced(
   ctx: CheckContext,
-  first: First,
+  first: FirstCountedChat,
   nth: string,
 ): Judging<{ readonly direct: ChatTraces; readonly balanced: ChatTraces }> {
   const [node] = probedNodes(ctx.cluster);
@@ -83,15 +83,15 @@ function* countRowsWhileIdle(ctx: CheckContext, counted: CountedChat, waitMs: nu
 }
 
 /** Returns the inconclusive result for a chat whose retry would have been served from the response cache and left no row. */
-export function servedFromCache({ ms, evidence }: First, rows: readonly number[], { cachedMs, keys }: ChatTraces): Result {
+export function servedFromCache({ ms, evidence }: FirstCountedChat, rows: readonly number[], { cachedMs, keys }: ChatTraces): Result {
   const reason = `a chat left one usage row, but its response was in the response cache for the last ${cachedMs} ms: a repeat in that time leaves none`;
   return notApplicable('inconclusive', reason, [...evidence, ...keys], { rows, ms, cachedMs, because: 'served-from-cache' });
 }
 
 /** Confirms that extra usage rows are caused by the balancer. It compares balanced with direct chats, and then with an idle period. */
-export function* confirmRepeats(ctx: CheckContext, first: First, counted: readonly number[]): Judging<Result> {
+export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, counted: readonly number[]): Judging<Result> {
   const rounds = [];
-  for (let nth = 1; nth <= AGAIN; nth += 1) {
+  for (let nth = 1; nth <= CONFIRMATION_ROUNDS; nth += 1) {
     const round = yield* countDirectAndBalanced(ctx, first, `counted again ${nth}`);
     rounds.push(round);
     if (round.balanced.rows < 2) break;
@@ -100,7 +100,7 @@ export function* confirmRepeats(ctx: CheckContext, first: First, counted: readon
   const last = rounds.at(-1)?.balanced ?? NO_TRACES;
   if (last.rows === 1 && hidesRepeats(last.cachedMs)) return servedFromCache(first, rows, last);
   const isEachTime = rounds.every(({ balanced }) => balanced.rows >= 2);
-  const idleRows = isEachTime ? yield* countRowsWhileIdle(ctx, first, Math.min(MAX_IDLE_MS, IDLE_FACTOR * waitFor(first.ms))) : 0;
+  const idleRows = isEachTime ? yield* countRowsWhileIdle(ctx, first, Math.min(MAX_IDLE_MS, IDLE_FACTOR * extraRowWaitMs(first.ms))) : 0;
   const data = { rows, rowsDirect: rounds[0]?.direct.rows ?? 0, ms: first.ms, provider: first.model.id };
   const keys = [...first.evidence, ...rounds.flatMap(({ balanced, direct }) => [...balanced.keys, ...direct.keys])];
   if (isEachTime && idleRows === 0) {

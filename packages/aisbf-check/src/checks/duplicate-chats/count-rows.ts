@@ -11,7 +11,7 @@ import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
 const MIN_WAIT_MS = 300;
 const MAX_WAIT_MS = 3000;
 
-export const waitFor = (chatMs: number): number => Math.round(Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, 1.5 * chatMs)));
+export const extraRowWaitMs = (chatMs: number): number => Math.round(Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, 1.5 * chatMs)));
 
 /**
  * Returns a probe that counts the token's usage rows before and after a chat. The second count waits for an extra row to appear.
@@ -30,7 +30,7 @@ export const countedChat = (counted: CountedChat, chat: HttpRequest, withinMs: n
   });
 
 /** Returns the number of new usage rows, or undefined if they could not be counted. */
-export function* rowsOf(bracket: BracketRequest): Judging<number | undefined> {
+export function* newUsageRows(bracket: BracketRequest): Judging<number | undefined> {
   const { outcome } = yield* observe(bracket);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const [before, after] = [countOf(outcome.answer.before[0]), countOf(outcome.answer.after[0]?.outcome)];
@@ -71,7 +71,7 @@ export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | und
     if (step.done === true) return step.value;
     const pendingBrackets: BracketRequest[] = [];
     for (const chat of step.value.filter(isThroughBalancer)) {
-      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, waitFor(longestMs(seen, chat)), cacheKey);
+      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, extraRowWaitMs(longestMs(seen, chat)), cacheKey);
       brackets.set(chat.key, bracket);
       // If counting failed, the bracket has finished without sending its chat and must not be awaited again.
       if (seen?.get(bracket.key) === undefined) pendingBrackets.push(bracket);

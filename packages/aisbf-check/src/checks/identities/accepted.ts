@@ -5,7 +5,7 @@ import { type Judging, resultOf } from '../core/judging.js';
 import { jsonOf } from '../core/responses.js';
 import { fail, needMissing, pass, withData } from '../core/results.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../probes/http.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import type { IdentitiesKind } from './kind.js';
 
 function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judging<TestResult<IdentitiesKind>> {
@@ -17,7 +17,7 @@ function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judgin
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
   const { path, accepted: expected } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
-  const { view, reading } = yield* admitted(request);
+  const { view, reading } = yield* sendUnlessRateLimited(request);
   const evidence = [request.key];
   const { status } = view;
   const { refusal } = reading;

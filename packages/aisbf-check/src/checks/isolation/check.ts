@@ -1,10 +1,10 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
-import { noCompany } from './clients.js';
+import { whyNoConcurrentClients } from './clients.js';
 import { concurrentCost, judgeConcurrent } from './concurrent.js';
 import type { IsolationKind } from './kind.js';
-import { subjects } from './same-id.js';
-import { judgeTenants, noTenants, tenantsCost } from './tenants.js';
+import { globalRoutesOf } from './same-id.js';
+import { judgeTenants, tenantsCost, whyNoTenantCases } from './tenants.js';
 
 const CHECK = 'isolation';
 
@@ -20,14 +20,18 @@ export const isolation: Check<IsolationKind> = defineCheck({
   version: 1,
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-    const [noTenantsReason, noClientsReason] = [noTenants(ctx), noCompany(ctx)];
+    const [noTenantsReason, noClientsReason] = [whyNoTenantCases(ctx), whyNoConcurrentClients(ctx)];
     return noTenantsReason !== undefined && noClientsReason !== undefined ? `${noTenantsReason}; or it ${noClientsReason}` : undefined;
   },
   // Finding routes with equal ids only needs reads, but detecting swapped responses needs completions.
-  needs: (ctx) => (noCompany(ctx) === undefined ? [['spends']] : [[]]),
+  needs: (ctx) => (whyNoConcurrentClients(ctx) === undefined ? [['spends']] : [[]]),
   cells: (ctx) => [
-    ...(noTenants(ctx) === undefined ? subjects(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' })) : []),
-    ...(noCompany(ctx) === undefined ? probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, part: 'concurrent' })) : []),
+    ...(whyNoTenantCases(ctx) === undefined
+      ? globalRoutesOf(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' }))
+      : []),
+    ...(whyNoConcurrentClients(ctx) === undefined
+      ? probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, part: 'concurrent' }))
+      : []),
   ],
   worstCase: ({ node }, ctx) => (node === undefined ? tenantsCost(ctx) : concurrentCost(ctx)),
   judge: ({ node, route }, ctx) => (node === undefined ? judgeTenants(ctx, route) : judgeConcurrent(ctx, node)),

@@ -7,30 +7,30 @@ import { fail, isUndeclared, needMissing, notApplicable, pass, spendsNotAllowed,
 import { withoutSending } from '../core/without-sending.js';
 import { type ChatKind, chatResult } from '../scenarios/chat-result.js';
 import { routeChat } from '../scenarios/route-chat.js';
-import { type Completed, responsesOf } from './at-once.js';
-import { clients, control } from './clients.js';
+import { type CompletedChat, sendConcurrentChats } from './at-once.js';
+import { clientControlChat, concurrentClients } from './clients.js';
 import type { IsolationKind } from './kind.js';
-import { marked, TIMES, wordsIn } from './words.js';
+import { CHATS_PER_CLIENT, markedChat, markedChatsIn } from './words.js';
 
 export function concurrentCost(ctx: CheckContext): Cost {
-  const chats = allowed(ctx, 'spends') ? clients(ctx).length * (TIMES + 1) : 0;
+  const chats = allowed(ctx, 'spends') ? concurrentClients(ctx).length * (CHATS_PER_CLIENT + 1) : 0;
   return { requests: chats, completions: chats };
 }
 
-const namesOf = (responses: readonly Completed[]): readonly string[] => [...new Set(responses.map(({ client }) => client.identity.id))];
+const namesOf = (responses: readonly CompletedChat[]): readonly string[] => [...new Set(responses.map(({ client }) => client.identity.id))];
 
 /** A response that went to the wrong client. `whose` is the identity that it was meant for, and `asked` the node that got that request. */
 interface Misdelivery {
-  readonly response: Completed;
+  readonly response: CompletedChat;
   readonly whose: string;
   readonly asked: string;
   readonly evidence: readonly string[];
 }
 
 /** Finds a response that contains the unique word of another chat. */
-function misdeliveryByWord(ctx: CheckContext, responses: readonly Completed[]): Misdelivery | undefined {
+function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
-    const other = wordsIn(ctx, response.text).find(({ word }) => word !== response.word);
+    const other = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
     if (other !== undefined)
       return { response, whose: other.client.identity.id, asked: other.node, evidence: [response.question.key, other.question.key] };
   }
@@ -38,23 +38,23 @@ function misdeliveryByWord(ctx: CheckContext, responses: readonly Completed[]): 
 }
 
 /** Finds a response that names another client's provider. No 2 clients use the same provider. */
-function misdeliveryByProvider(ctx: CheckContext, responses: readonly Completed[]): Misdelivery | undefined {
+function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
     const { servedBy, client, node, question: request } = response;
     if (servedBy === undefined || servedBy === client.model.id) continue;
-    const other = clients(ctx).find(({ model }) => model.id === servedBy);
+    const other = concurrentClients(ctx).find(({ model }) => model.id === servedBy);
     if (other !== undefined) return { response, whose: other.identity.id, asked: node, evidence: [request.key] };
   }
   return undefined;
 }
 
 /** True if the response provably belongs to its client, by the unique word or by the provider. */
-const isOwn = ({ text, word, servedBy, client }: Completed): boolean => text.includes(word) || servedBy === client.model.id;
+const isOwn = ({ text, word, servedBy, client }: CompletedChat): boolean => text.includes(word) || servedBy === client.model.id;
 
 const overlap = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
 
 /** True if chats of 2 different clients were in flight at the same time. */
-const anyOverlap = (responses: readonly Completed[]): boolean =>
+const anyOverlap = (responses: readonly CompletedChat[]): boolean =>
   responses.some((chat) =>
     responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlap(chat.observation, other.observation)),
   );
@@ -63,7 +63,7 @@ const anyOverlap = (responses: readonly Completed[]): boolean =>
 function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
   const chats = yield* withoutSending(ctx, (replayContext) =>
     together(
-      clients(ctx).map(({ identity, route }) =>
+      concurrentClients(ctx).map(({ identity, route }) =>
         routeChat(replayContext, { check: 'isolation', node, identity: identity.id, route, entry: 'direct' }),
       ),
     ),
@@ -73,7 +73,7 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
 
 /** Returns the reason why the first of the concurrent chats failed, or undefined if none did. */
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
-  const sent = clients(ctx).flatMap((client) => marked(ctx, node, client, 0));
+  const sent = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
   const results = yield* withoutSending(ctx, (replayContext) =>
     together(sent.map(({ question }) => attempt(chatResult(replayContext, question, {}, { status: 200 })))),
   );
@@ -83,9 +83,9 @@ function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | 
 /** Tests that clients who send prompts to a node concurrently each get the response to their own prompt. */
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
   if (!allowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
-  const responses = yield* responsesOf(ctx, node);
+  const responses = yield* sendConcurrentChats(ctx, node);
   const names = namesOf(responses);
-  const controls = clients(ctx).flatMap((client) => control(ctx, node, client)?.key ?? []);
+  const controls = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);
   const evidence = [...responses.map(({ question: request }) => request.key), ...controls];
   const data = { identities: names, answers: responses.length };
   if (names.length < 2) {

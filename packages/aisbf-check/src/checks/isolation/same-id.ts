@@ -6,13 +6,13 @@ import type { CheckContext } from '../core/check.js';
 import { sqlRequest } from '../probes/sql.js';
 
 /** A route that uses a global rotation or autoselect, which the nodes' configuration files define. */
-export interface Subject {
+export interface GlobalRoute {
   readonly route: Route;
   readonly model: Exclude<ModelRef, { readonly kind: 'provider' }>;
 }
 
 /** Returns all such routes. Nodes cache their responses by the bare id, without the user (docs/internals/aisbf 5.3). */
-export const subjects = (ctx: CheckContext): readonly Subject[] =>
+export const globalRoutesOf = (ctx: CheckContext): readonly GlobalRoute[] =>
   ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];

@@ -2,7 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext, Cost } from '../core/check.js';
-import { toDeclare } from '../core/declare.js';
+import { declarationHint } from '../core/declare.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { allowed, identityOf, probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
@@ -13,13 +13,13 @@ import { toNode } from '../probes/http.js';
 import { type Completion, chatResult, completionOf } from '../scenarios/chat-result.js';
 import { sendChat } from '../scenarios/send-chat.js';
 import type { IsolationKind } from './kind.js';
-import { type Subject, subjects, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
+import { type GlobalRoute, globalRoutesOf, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
 
 /** Returns why routes with equal ids cannot be tested, or undefined if they can. */
-export function noTenants(ctx: CheckContext): string | undefined {
-  if (ctx.cluster.mysql === undefined) return `needs MySQL to find users whose routes have the same id; ${toDeclare('mysql')}`;
+export function whyNoTenantCases(ctx: CheckContext): string | undefined {
+  if (ctx.cluster.mysql === undefined) return `needs MySQL to find users whose routes have the same id; ${declarationHint('mysql')}`;
   if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
-  return subjects(ctx).length === 0 ? `needs a route to a rotation or autoselect; ${toDeclare('routes')}` : undefined;
+  return globalRoutesOf(ctx).length === 0 ? `needs a route to a rotation or autoselect; ${declarationHint('routes')}` : undefined;
 }
 
 export function tenantsCost(ctx: CheckContext): Cost {
@@ -35,7 +35,7 @@ interface OriginalChat {
 }
 
 /** Returns the first chat over the global route that completes for an identity other than `excluded`. */
-function* originalChat(ctx: CheckContext, { route, model }: Subject, excluded: Identity): Judging<OriginalChat | undefined> {
+function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, excluded: Identity): Judging<OriginalChat | undefined> {
   if (route.expect.streaming === true) return undefined;
   const others = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== excluded.id);
   for (const { id: node } of probedNodes(ctx.cluster)) {
@@ -54,7 +54,7 @@ function* originalChat(ctx: CheckContext, { route, model }: Subject, excluded: I
  */
 function tenantChatRequest(
   ctx: CheckContext,
-  model: Subject['model'],
+  model: GlobalRoute['model'],
   { kind }: Tenant,
   identity: Identity,
   original: OriginalChat,
@@ -68,7 +68,7 @@ const reachesNoProvider = (ctx: CheckContext, { kind }: Tenant): boolean =>
   ctx.contract.quirks.has(kind === 'user-rotation' ? 'user-rotation-fails' : 'user-autoselect-fails');
 
 /** Tests whether one user (the tenant) gets the cached response of another identity from the global route with the same id. */
-function* judgeTenant(ctx: CheckContext, subject: Subject, tenant: Tenant): Judging<TestResult<IsolationKind>> {
+function* judgeTenant(ctx: CheckContext, subject: GlobalRoute, tenant: Tenant): Judging<TestResult<IsolationKind>> {
   const { route, model } = subject;
   const { id } = model;
   const { username, kind } = tenant;
@@ -112,7 +112,7 @@ function* judgeTenant(ctx: CheckContext, subject: Subject, tenant: Tenant): Judg
 
 /** Tests whether users whose rotation or autoselect has the same id as a global route get the responses of other clients. */
 export function* judgeTenants(ctx: CheckContext, route: string | undefined): Judging<TestResult<IsolationKind>> {
-  const subject = subjects(ctx).find((one) => one.route.id === route);
+  const subject = globalRoutesOf(ctx).find((one) => one.route.id === route);
   if (subject === undefined) return needMissing('a route', `${route} does not use a rotation or autoselect`);
   const { id } = subject.model;
   const { question: request, outcome } = yield* observe(tenantsRequest(id));

@@ -10,7 +10,7 @@ export const latency = routeLimitCheck({
   declares: 'latency',
   limitOf: ({ maxLatencyMs }) => maxLatencyMs,
   // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated (`again`).
-  doubts: ({ durationMs }, max) => durationMs > max,
+  needsConfirmation: ({ durationMs }, max) => durationMs > max,
   judge({ observation, again }, max) {
     const ms = Math.round(observation.durationMs);
     if (ms <= max) return pass(`the response took ${ms} ms of ${max}`, [], { ms, max });

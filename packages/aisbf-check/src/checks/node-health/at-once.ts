@@ -6,7 +6,7 @@ import { isDecidedByKind } from './traffic.js';
 /** Fewer rejections may be chance or a restart. */
 const MIN_REJECTIONS = 3;
 
-export interface Refusals {
+export interface OverloadRejections {
   /** The rejected requests, out of `of` in total. */
   readonly lost: readonly Exchange[];
   readonly of: number;
@@ -18,7 +18,7 @@ export interface Refusals {
 export const isTooBusy = ({ reading }: Exchange): boolean => reading.status === 503 && reading.meaning.code === 'gateway-error';
 
 /** Finds requests that a node rejected as too busy while it served others, and the concurrency limit behind that, if any. */
-export function refusalsOf(exchanges: readonly Exchange[]): Refusals | undefined {
+export function overloadRejectionsOf(exchanges: readonly Exchange[]): OverloadRejections | undefined {
   const lost = exchanges.filter(isTooBusy);
   const served = exchanges.filter((sent) => sent.http !== undefined && !isTooBusy(sent));
   if (lost.length < MIN_REJECTIONS || served.length === 0 || isDecidedByKind(exchanges, isTooBusy)) return undefined;

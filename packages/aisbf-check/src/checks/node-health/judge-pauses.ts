@@ -10,16 +10,16 @@ import { withoutQueuedRequests } from '../scenarios/queued-requests.js';
 import { undisturbed } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 import { nodeExchanges } from './traffic.js';
-import { watched } from './watch.js';
+import { watchNode } from './watch.js';
 
 /** This many other nodes are enough as controls. */
-export const MAX_OTHERS = 2;
+export const MAX_PAUSE_CONTROLS = 2;
 /** A node that seems to pause is watched together with the controls for at most this many rounds (about 15 s). */
 const MAX_ROUNDS = 60;
 /** A single request per round would too often miss a link that delays 1 packet in 10. */
 const REQUESTS_PER_ROUND = 3;
 /** The maximum number of extra requests for one node. */
-export const MAX_AGAIN = MAX_ROUNDS * REQUESTS_PER_ROUND;
+export const MAX_PAUSE_REQUESTS = MAX_ROUNDS * REQUESTS_PER_ROUND;
 const ROUND_INTERVAL_MS = 250;
 /** Watching stops after this many rounds (6 s) without a pause. */
 const MAX_QUIET_ROUNDS = 24;
@@ -66,7 +66,7 @@ function* watchWithControls(
   nodes: readonly string[],
   earlierTraffic: EarlierTraffic,
 ): Judging<ReturnType<typeof pausesIn>> {
-  let sent = yield* together(nodes.map((node) => watched(ctx, node, earlierTraffic(node))));
+  let sent = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
   let [pauseCount, lastPauseRound] = [0, 0];
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const { moments, elsewhere, standsOut } = pausesIn(ctx, sent);
@@ -93,7 +93,7 @@ export function* judgePauses(
   controls: readonly string[],
   earlierTraffic: EarlierTraffic,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  const exchanges = yield* watched(ctx, node, earlierTraffic(node));
+  const exchanges = yield* watchNode(ctx, node, earlierTraffic(node));
   if (controls.length === 0) return undefined;
   const controlTraffic = controls.map(earlierTraffic);
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);

@@ -2,7 +2,7 @@ import type { Exchange } from '../../contracts/exchange.js';
 import type { TestResult } from '../../model/test-result.js';
 import { delayPatternOf } from '../../patterns/delay-pattern.js';
 import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
-import { needsLookUp } from '../../patterns/series.js';
+import { needsTokenLookup } from '../../patterns/series.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail } from '../core/results.js';
@@ -45,7 +45,7 @@ export function* judgeLinks(
   const delay = lateRead && (yield* repeatLate(ctx, lateRead, others.map(toNode), delayPatternOf));
   if (lateRead === undefined || delay === undefined) return undefined;
   const { request } = lateRead;
-  const needs = [...(needsLookUp(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
+  const needs = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
   const evidence = delay.late.map(({ key }) => key);
   const reason = `${request.method} ${request.path} on ${node}, compared with ${others.join(' and ')}: ${delay.detail}`;
   return fail('delayed', reason, evidence, { delay: delay.pattern, ms: delay.ms, needs });

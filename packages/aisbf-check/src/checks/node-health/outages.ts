@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { sampleOf } from '../../patterns/sample.js';
-import { periodsIn, spellsIn } from '../../patterns/spells.js';
+import { countFailureStreaks, countOutages } from '../../patterns/spells.js';
 import { isDecidedByKind } from './traffic.js';
 
 /** These errors mean that no process accepted the connection, or that the process died while it was open. */
@@ -37,7 +37,7 @@ export function isUnsettled(exchanges: readonly Exchange[]): boolean {
   if (lost.length === 0 || !exchanges.some(isServed) || isDecidedByKind(exchanges, isDown)) return false;
   if (lost.length === 1 && lost[0]?.lost !== 'refused') return false;
   const known = outagesOf(exchanges);
-  return known === undefined ? spellsIn(samplesOf(exchanges)) < MIN_SCATTERED_RUNS : !known.isBack;
+  return known === undefined ? countFailureStreaks(samplesOf(exchanges)) < MIN_SCATTERED_RUNS : !known.isBack;
 }
 
 /**
@@ -50,5 +50,5 @@ export function outagesOf(exchanges: readonly Exchange[]): Outages | undefined {
   if (lost.length === 0 || successes.length === 0 || isDecidedByKind(exchanges, isDown)) return undefined;
   const samples = samplesOf(exchanges);
   if (!['outages', 'stopped'].includes(failurePatternOf(samples)?.pattern ?? '')) return undefined;
-  return { lost, of: exchanges.length, outages: periodsIn(samples), isBack: samples.at(-1)?.failed === false };
+  return { lost, of: exchanges.length, outages: countOutages(samples), isBack: samples.at(-1)?.failed === false };
 }

@@ -5,11 +5,11 @@ import { exchangeOf } from '../../contracts/exchange.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import { slownessOf } from '../../patterns/slowness.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
-import { refusalsOf } from './at-once.js';
+import { overloadRejectionsOf } from './at-once.js';
 import { isUnsettled, outagesOf } from './outages.js';
-import { lengthsOf, stalledOf } from './sizes.js';
+import { responseSizesOf, stalledOf } from './sizes.js';
 import { slowTransferOf } from './transfer.js';
-import { dividedOver, hasErrors } from './workers.js';
+import { findWorkerDisagreement, hasErrors } from './workers.js';
 
 const ctx = context();
 let nth = 0;
@@ -67,12 +67,12 @@ describe('a proxy that rejects one kind of request', () => {
   const own = every(60, 100, (index) => (index % 3 === 0 ? { ...page, path: '/api/u/ada/models' } : undefined));
 
   it('is neither an outage nor a concurrency limit, and is not watched', () => {
-    expect([outagesOf(own), refusalsOf(own), isUnsettled(own)]).toEqual([undefined, undefined, false]);
+    expect([outagesOf(own), overloadRejectionsOf(own), isUnsettled(own)]).toEqual([undefined, undefined, false]);
   });
 
   it('counts as a failure pattern if the same requests are served at other times', () => {
     const alike = every(60, 100, (index) => (index % 3 === 0 ? page : undefined));
-    expect(refusalsOf(alike)).toMatchObject({ limit: 0 });
+    expect(overloadRejectionsOf(alike)).toMatchObject({ limit: 0 });
   });
 });
 
@@ -80,7 +80,7 @@ describe('size-dependent response loss', () => {
   const lengthOf = (index: number): number => [80, 230, 700, 2800, 9000][index % 5] ?? 0;
   const pathOf = (index: number): string => `/${lengthOf(index)}`;
   const elsewhere = every(5, 10, (index) => ({ path: pathOf(index), body: 'x'.repeat(lengthOf(index)) }));
-  const lengths = lengthsOf([elsewhere]);
+  const lengths = responseSizesOf([elsewhere]);
   const losing = (isLost: (length: number, index: number) => boolean) =>
     every(20, 10, (index) =>
       isLost(lengthOf(index), index)
@@ -151,16 +151,16 @@ describe('a 503 for overload', () => {
     const waves = Array.from({ length: 20 }, (_, wave) =>
       Array.from({ length: 1 + (wave % 4) }, (__, at) => sentAt(wave * 100 + at, at >= limit ? busy : { tookMs: 40 })),
     );
-    expect(refusalsOf(waves.flat())).toMatchObject({ limit });
+    expect(overloadRejectionsOf(waves.flat())).toMatchObject({ limit });
   });
 
   it('reveals no limit if single requests get it too', () => {
-    expect(refusalsOf(every(40, 100, (index) => (index % 4 === 0 ? busy : undefined)))).toMatchObject({ limit: 0 });
+    expect(overloadRejectionsOf(every(40, 100, (index) => (index % 4 === 0 ? busy : undefined)))).toMatchObject({ limit: 0 });
   });
 
   it("is ignored in AISBF's own format, which means that a provider is unavailable", () => {
     const own = every(40, 100, (index) => (index % 4 === 0 ? { status: 503, body: '{"detail":"Provider"}' } : undefined));
-    expect(refusalsOf(own)).toBeUndefined();
+    expect(overloadRejectionsOf(own)).toBeUndefined();
   });
 });
 
@@ -172,14 +172,14 @@ describe('identical requests', () => {
   }));
 
   it('reveal a failing worker if they fail alternately, unless other nodes have errors too', () => {
-    expect(dividedOver(ctx, failing)).toMatchObject({ differsIn: 'errors', of: 24 });
-    expect(dividedOver(ctx, failing, hasErrors(failing))).toBeUndefined();
+    expect(findWorkerDisagreement(ctx, failing)).toMatchObject({ differsIn: 'errors', of: 24 });
+    expect(findWorkerDisagreement(ctx, failing, hasErrors(failing))).toBeUndefined();
   });
 
   it('reveal nothing about workers if they always fail while others never do', () => {
     const own = every(24, 10, (index) => (index % 2 === 0 ? { ...fails, path: '/api/u/alice/none/models' } : undefined));
     expect(
-      dividedOver(
+      findWorkerDisagreement(
         ctx,
         own.map((sent) => ({ ...sent, request: { ...sent.request, fresh: true } })),
       ),
@@ -188,7 +188,7 @@ describe('identical requests', () => {
 
   it('reveal a worker with other configuration files if their provider lists alternate', () => {
     const own = every(12, 10, (index) => ({ body: `{"providers":["alpha"${index % 4 === 0 ? '' : ',"beta"'}]}` }));
-    expect(dividedOver(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 12 });
+    expect(findWorkerDisagreement(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 12 });
   });
 });
 
@@ -198,7 +198,7 @@ describe('a token', () => {
 
   it.each([2, 3, 8])('that is unknown on 1 connection in %i reveals workers with another database', (k) => {
     expect(
-      dividedOver(
+      findWorkerDisagreement(
         ctx,
         every(24, 10, (index) => (index % k === 0 ? unknown : known)),
       ),
@@ -207,12 +207,12 @@ describe('a token', () => {
 
   it('that is global and sometimes unknown reveals workers with other configuration files', () => {
     const own = every(24, 10, (index) => ({ ...(index % 3 === 0 ? unknown : { status: 200 }), as: 'ops' }));
-    expect(dividedOver(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 24 });
+    expect(findWorkerDisagreement(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 24 });
   });
 
   it('that is always unknown, while others are always known, reveals nothing about workers', () => {
     expect(
-      dividedOver(
+      findWorkerDisagreement(
         ctx,
         every(24, 10, (index) => (index % 3 === 0 ? unknown : { ...known, as: 'root1' })),
       ),
@@ -221,7 +221,7 @@ describe('a token', () => {
 
   it('that was revoked during the run reveals nothing about workers', () => {
     expect(
-      dividedOver(
+      findWorkerDisagreement(
         ctx,
         every(24, 10, (index) => (index > 12 ? unknown : known)),
       ),

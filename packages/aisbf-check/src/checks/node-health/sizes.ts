@@ -27,7 +27,7 @@ function requestKind({ method, path, bearer, chat, body }: HttpRequest): string 
 const bytesOf = ({ http }: Exchange): number => (http === undefined || http.incomplete === true ? 0 : bodyBytes(http));
 
 /** Returns the largest complete response size for each kind of request, over all nodes. */
-export function lengthsOf(traffic: Iterable<readonly Exchange[]>): ReadonlyMap<string, number> {
+export function responseSizesOf(traffic: Iterable<readonly Exchange[]>): ReadonlyMap<string, number> {
   const lengths = new Map<string, number>();
   for (const exchanges of traffic) {
     for (const sent of exchanges) {
@@ -40,7 +40,7 @@ export function lengthsOf(traffic: Iterable<readonly Exchange[]>): ReadonlyMap<s
 }
 
 /** Adds a known minimum response size for a request, unless a size was measured for it. */
-export const withLeast = (lengths: ReadonlyMap<string, number>, request: HttpRequest, bytes: number): ReadonlyMap<string, number> =>
+export const withMinimumSize = (lengths: ReadonlyMap<string, number>, request: HttpRequest, bytes: number): ReadonlyMap<string, number> =>
   new Map([[requestKind(request), bytes], ...lengths]);
 
 /** True if size can explain the failures: no connection was refused, and at least half of the failed requests never succeeded. */

@@ -8,23 +8,23 @@ import { afterAll, attempt, type Judging, observeAll, together } from '../core/j
 import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js';
 import { fail, notApplicable, pass } from '../core/results.js';
 import { shared } from '../core/shared.js';
-import { asIdentity, getRequest, longResponse, toNode } from '../probes/http.js';
+import { asIdentity, getRequest, longResponseRequest, toNode } from '../probes/http.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery, PADDING_BYTES } from '../scenarios/delivery.js';
 import { bodyOf } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
-import { mostCalls, repeatCalls } from '../scenarios/repeated-calls.js';
-import { mostRepeats, repeatFailed } from '../scenarios/repeated-reads.js';
-import { refusalsOf } from './at-once.js';
-import { judgePauses, MAX_AGAIN, MAX_OTHERS } from './judge-pauses.js';
+import { maxRepeatedCalls, repeatCalls } from '../scenarios/repeated-calls.js';
+import { maxRepeatedReads, repeatFailed } from '../scenarios/repeated-reads.js';
+import { overloadRejectionsOf } from './at-once.js';
+import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
 import type { NodeHealthKind } from './kind.js';
 import { judgeLinks } from './links.js';
 import { outagesOf } from './outages.js';
-import { lengthsOf, stalledOf, withLeast } from './sizes.js';
+import { responseSizesOf, stalledOf, withMinimumSize } from './sizes.js';
 import { judgeSpeed, SPEED_REQUESTS } from './speed.js';
 import { nodeExchanges, trafficOf } from './traffic.js';
 import { slowTransferOf } from './transfer.js';
-import { watched, watches } from './watch.js';
-import { dividedOver, hasErrors } from './workers.js';
+import { watchNode, watchRequests } from './watch.js';
+import { findWorkerDisagreement, hasErrors } from './workers.js';
 
 /** With 12 connections, a bad worker that takes 1 connection in 8 is missed in 20% of runs. */
 export const WORKER_CONNECTIONS = 12;
@@ -48,7 +48,7 @@ function lookups(ctx: CheckContext, node: string): readonly HttpRequest[] {
 function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest | undefined {
   const [identity] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
   if (identity === undefined) return undefined;
-  return longResponse(toNode(node), asIdentity(identity.id), ctx.contract.chatPath(identity.username), PADDING_BYTES, nth);
+  return longResponseRequest(toNode(node), asIdentity(identity.id), ctx.contract.chatPath(identity.username), PADDING_BYTES, nth);
 }
 
 const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
@@ -71,7 +71,7 @@ const runTraffic = shared(
     const well = [...byNode].flatMap(([node, exchanges]) =>
       !failing.has(node) && exchanges.every(({ http }) => http !== undefined) ? node : [],
     );
-    return { observations, byNode, lengths: lengthsOf(byNode.values()), failing, all, troubled, well: new Set(well) };
+    return { observations, byNode, lengths: responseSizesOf(byNode.values()), failing, all, troubled, well: new Set(well) };
   },
 );
 
@@ -85,7 +85,7 @@ function* judgeSizes(
   exchanges: readonly Exchange[],
 ): Judging<Result | undefined> {
   const long = longRequest(ctx, node);
-  const lengths = long === undefined ? measuredSizes : withLeast(measuredSizes, long, 2 * PADDING_BYTES);
+  const lengths = long === undefined ? measuredSizes : withMinimumSize(measuredSizes, long, 2 * PADDING_BYTES);
   const needsConfirmation = stalledOf(exchanges, lengths, 1) !== undefined && stalledOf(exchanges, lengths) === undefined;
   const stalled = stalledOf(
     needsConfirmation ? [...exchanges, ...nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)))] : exchanges,
@@ -123,7 +123,7 @@ function* judgeTransfer(
 }
 
 function* judgeOutages(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<Result | undefined> {
-  const found = outagesOf(yield* watched(ctx, node, before));
+  const found = outagesOf(yield* watchNode(ctx, node, before));
   if (found === undefined) return undefined;
   const { lost, of, outages, isBack } = found;
   const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
@@ -139,7 +139,7 @@ function* judgeOutages(ctx: CheckContext, node: string, before: readonly Exchang
 }
 
 function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
-  const refusals = refusalsOf(exchanges);
+  const refusals = overloadRejectionsOf(exchanges);
   if (refusals === undefined) return undefined;
   const { lost, of, limit } = refusals;
   const when = limit === 0 ? '' : ` while ${limit} or more others were in flight, and none with fewer`;
@@ -148,7 +148,7 @@ function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | u
 }
 
 function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], othersFail: boolean): Result | undefined {
-  const disagreement = dividedOver(ctx, exchanges, othersFail);
+  const disagreement = findWorkerDisagreement(ctx, exchanges, othersFail);
   if (disagreement === undefined) return undefined;
   const { differsIn, lost, of } = disagreement;
   const reason = `${node} responded to ${lost.length} of ${of} requests differently than to identical ones`;
@@ -173,7 +173,7 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
   // A node that failed some requests may be late for its own reasons, so it is not used as a control.
   const controls = probedNodes(ctx.cluster)
     .flatMap(({ id }) => (id !== node && well.has(id) ? id : []))
-    .slice(0, MAX_OTHERS);
+    .slice(0, MAX_PAUSE_CONTROLS);
   const failedSeries = troubled.find(({ site: [{ kind, id }] }) => kind === 'node' && id === node);
   // Nodes that block on a provider delay every request, so even minutes of watching would show nothing about this node.
   const mayTimeReads = !severalNodesStoodStill(observations);
@@ -197,7 +197,7 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
   }
   const failure =
     (yield* judgeSizes(ctx, node, lengths, exchanges)) ??
-    ((refusalsOf(exchanges)?.limit ?? 0) > 0 ? judgeOverload(node, exchanges) : undefined) ??
+    ((overloadRejectionsOf(exchanges)?.limit ?? 0) > 0 ? judgeOverload(node, exchanges) : undefined) ??
     (yield* judgeSpeed(ctx, node, exchanges, byNode)) ??
     (yield* judgeTransfer(ctx, node, exchanges, byNode)) ??
     (yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()])).find((one) => one !== undefined);
@@ -211,7 +211,7 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
 }
 
 export const steadyCompletions = (ctx: CheckContext, node: string): number =>
-  isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? mostCalls(ctx) : 0;
+  isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
 
 /** Returns the maximum number of requests for one node. */
 export const steadyRequests = (ctx: CheckContext, node: string): number =>
@@ -220,7 +220,7 @@ export const steadyRequests = (ctx: CheckContext, node: string): number =>
   connectionRequests(ctx, node).length +
   DELIVERY_REQUESTS +
   LONG_RESPONSES +
-  watches(ctx, node).length +
-  MAX_AGAIN +
-  mostRepeats(ctx, MAX_OTHERS) +
+  watchRequests(ctx, node).length +
+  MAX_PAUSE_REQUESTS +
+  maxRepeatedReads(ctx, MAX_PAUSE_CONTROLS) +
   SPEED_REQUESTS;

@@ -2,11 +2,11 @@ import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
 import { pathRoot } from '../../model/path-root.js';
-import { saysNothing } from '../../patterns/series.js';
+import { isUninformative } from '../../patterns/series.js';
 
 /** Returns the direct requests to nodes whose outcome says something about the node. */
 export const nodeExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
-  httpExchanges(observations).filter((one) => one.request.to.kind === 'node' && !saysNothing(one));
+  httpExchanges(observations).filter((one) => one.request.to.kind === 'node' && !isUninformative(one));
 
 /** Groups the requests by node, in sending order. */
 export function trafficOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {

@@ -13,7 +13,7 @@ const WATCH_EVERY_MS = 250;
 const WATCH_LONG_EVERY_MS = 1000;
 
 /** Returns the series of `GET /` polls for watching a node. */
-export function watches(ctx: CheckContext, node: string): readonly HttpRequest[] {
+export function watchRequests(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const { observeMs } = ctx.cluster.limits;
   const pauseMs = observeMs > MIN_WATCHES * WATCH_EVERY_MS ? WATCH_LONG_EVERY_MS : WATCH_EVERY_MS;
   const { path } = ctx.contract.endpoints.root;
@@ -32,9 +32,9 @@ const isTooShort = (ctx: CheckContext, exchanges: readonly Exchange[]): boolean 
   exchanges.every(({ http }) => http !== undefined);
 
 /** Polls a node until its outages are understood and the observation period is over. Returns the earlier and the new requests. */
-export function* watched(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<readonly Exchange[]> {
+export function* watchNode(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<readonly Exchange[]> {
   let exchanges = before;
-  for (const request of watches(ctx, node)) {
+  for (const request of watchRequests(ctx, node)) {
     if (!isUnsettled(exchanges) && !isTooShort(ctx, exchanges)) break;
     exchanges = [...exchanges, ...nodeExchanges([yield* observe(request)])];
   }

@@ -1,14 +1,14 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { HttpResponse } from '../../model/observation.js';
-import { comeInTurns } from '../../patterns/by-worker.js';
+import { outcomesAlternate } from '../../patterns/by-worker.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf } from '../core/nodes.js';
 import { isTooBusy } from './at-once.js';
 import type { DiffersIn } from './kind.js';
 
 /** Evidence that a node's workers disagree: the deviating responses (`lost`) out of `of` comparable ones. */
-export interface Divided {
+export interface WorkerDisagreement {
   readonly differsIn: DiffersIn;
   readonly lost: readonly Exchange[];
   readonly of: number;
@@ -20,9 +20,9 @@ interface MarkedExchange {
   readonly isOdd: boolean;
 }
 
-function disagreementIfAlternating(differsIn: DiffersIn, marked: readonly MarkedExchange[]): Divided | undefined {
+function disagreementIfAlternating(differsIn: DiffersIn, marked: readonly MarkedExchange[]): WorkerDisagreement | undefined {
   const lost = marked.filter(({ isOdd }) => isOdd).map(({ sent }) => sent);
-  return comeInTurns(marked.map(({ isOdd }) => isOdd)) ? { differsIn, lost, of: marked.length } : undefined;
+  return outcomesAlternate(marked.map(({ isOdd }) => isOdd)) ? { differsIn, lost, of: marked.length } : undefined;
 }
 
 const isJson = (http: HttpResponse): boolean => responseView(http).json !== undefined;
@@ -70,7 +70,11 @@ export const hasErrors = (exchanges: readonly Exchange[]): boolean => markServer
  * Detects worker processes behind one node address that behave differently, so that identical requests get alternating responses.
  * Errors count only if no other node has them, because errors on several nodes point to a shared dependency.
  */
-export function dividedOver(ctx: CheckContext, exchanges: readonly Exchange[], othersFail = false): Divided | undefined {
+export function findWorkerDisagreement(
+  ctx: CheckContext,
+  exchanges: readonly Exchange[],
+  othersFail = false,
+): WorkerDisagreement | undefined {
   const tokens = disagreementIfAlternating('configuration', markUnknownTokens(ctx, exchanges, 'global'));
   const users = disagreementIfAlternating('database', markUnknownTokens(ctx, exchanges, 'user'));
   return (

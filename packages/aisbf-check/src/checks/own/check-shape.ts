@@ -29,7 +29,7 @@ export function looksLikeCheck(value: unknown): value is object {
 export const isCheck = (value: unknown): value is Check | EarlierCheck => checkSchema.safeParse(value).success;
 
 /** Describes the missing and invalid fields of a check, for an error message. */
-export function lacksOf(value: object): string {
+export function describeInvalidFields(value: object): string {
   const { error } = checkSchema.safeParse(value);
   return (error?.issues ?? [])
     .map(({ path, message }) => `${path.join('.')}: ${String(path[0]) in value ? message : 'missing'}`)

@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
-import { todaysCheck } from '../../compat/todays-check.js';
+import { toCurrentCheck } from '../../compat/todays-check.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Check } from '../core/check.js';
 import { allChecks } from '../registry.js';
-import { isCheck, lacksOf, looksLikeCheck } from './check-shape.js';
+import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js';
 import { OwnCheckError } from './own-check-error.js';
 import { isHelper, sourceOf } from './source-problems.js';
 
@@ -55,10 +55,10 @@ async function checksIn(file: string): Promise<readonly Check[]> {
   const found = [...new Set((await exportsOf(file)).filter(looksLikeCheck))];
   if (found.length === 0 && !isHelper(source)) throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
   return found.map((value) => {
-    if (isCheck(value)) return withOwnCaseIds(todaysCheck(value));
+    if (isCheck(value)) return withOwnCaseIds(toCurrentCheck(value));
     throw new OwnCheckError(
       file,
-      `${'id' in value ? `the check ${String(value.id)}` : 'a check'} has a bad field (${lacksOf(value)})`,
+      `${'id' in value ? `the check ${String(value.id)}` : 'a check'} has a bad field (${describeInvalidFields(value)})`,
       'see aisbf-check explain own-checks',
     );
   });

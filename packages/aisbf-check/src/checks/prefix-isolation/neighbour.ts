@@ -6,10 +6,18 @@ import { attempt, end, type Judging } from '../core/judging.js';
 import { fail, needMissing, pass, unknown, withData } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { cacheKeyOf } from '../probes/chat.js';
-import { ABSENT, type CachedChat, cachedChat, elsewhereRequest, providerEndpoint, ttlOf, whyNoTtl } from '../scenarios/cached-chat.js';
+import {
+  anyPrefixScanRequest,
+  type CachedChat,
+  cachedChat,
+  providerEndpoint,
+  TTL_KEY_MISSING,
+  ttlOf,
+  whyNoTtl,
+} from '../scenarios/cached-chat.js';
 import { chatResult } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { toldByRedis } from '../scenarios/redis.js';
+import { queryRedis } from '../scenarios/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
 
 interface SentChat extends CachedChat {
@@ -52,8 +60,8 @@ function* judgeElsewhere(
   neighbour: Neighbour,
   { bare, bracket, chat }: SentChat,
 ): Judging<TestResult<PrefixIsolationKind>> {
-  const scan = elsewhereRequest(bare);
-  const { keys = [] } = yield* toldByRedis(scan);
+  const scan = anyPrefixScanRequest(bare);
+  const { keys = [] } = yield* queryRedis(scan);
   const evidence = [bracket.key, chat.key, scan.key];
   const { name: environment, responsePrefix: theirs } = neighbour;
   const { responsePrefix: prefix } = redis;
@@ -98,10 +106,10 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const ourTtl = ttlOf(sent, ourEntryIndex);
   if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
   const { responsePrefix: prefix } = redis;
-  if (ourTtl !== ABSENT)
+  if (ourTtl !== TTL_KEY_MISSING)
     return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
   const theirTtl = sent.theirs === undefined ? undefined : ttlOf(sent);
-  if (theirTtl !== undefined && theirTtl !== ABSENT)
+  if (theirTtl !== undefined && theirTtl !== TTL_KEY_MISSING)
     return pass(`${environment} writes its responses under its own prefix`, evidence, {
       environment,
       prefix: neighbour.responsePrefix ?? '',

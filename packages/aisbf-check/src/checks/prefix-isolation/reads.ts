@@ -2,13 +2,13 @@ import type { RedisResponse } from '../../model/observation.js';
 import type { RedisRequest } from '../../model/probe-request.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { redisRequest } from '../probes/redis.js';
-import { toldByRedis } from '../scenarios/redis.js';
+import { queryRedis } from '../scenarios/redis.js';
 
 /** Below its cache prefix, a node keeps this key for each provider and reads it for every chat (docs/internals/aisbf 5.2). */
 export const PROVIDER_SWITCH_KEY = 'aisbf:provider_manual_disabled:global:';
 
 /** Sends a command that the result of the test case does not depend on. Returns undefined if Redis did not respond. */
 export function* readOptionally(op: RedisRequest['op'], nth?: string): Judging<RedisResponse | undefined> {
-  const response = yield* attempt(toldByRedis({ ...redisRequest(op, nth), isOptional: true }));
+  const response = yield* attempt(queryRedis({ ...redisRequest(op, nth), isOptional: true }));
   return response.kind === 'value' ? response.value : undefined;
 }

@@ -5,7 +5,7 @@ import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { replay } from '../core/drive.js';
 import { notSent } from '../core/not-sent.js';
-import { strayReader } from './stray-reader.js';
+import { findStrayReader } from './stray-reader.js';
 
 /** @param reads whether the stray key is read while this request is in flight */
 function readerWhere(reads: (request: ProbeRequest) => boolean, isDenied = false) {
@@ -21,7 +21,7 @@ function readerWhere(reads: (request: ProbeRequest) => boolean, isDenied = false
       return { kind: 'answered', answer: { kind: 'redis', keys: [ours, 'blue:'].map((prefix) => op.pattern.replace('*', prefix)) } };
     return isDenied ? unanswered('store-denied') : { kind: 'answered', answer: { kind: 'redis', idleSeconds } };
   }
-  return replay(strayReader(ctx, [ours]), { get: () => undefined, all: () => [] }, (request) => ({
+  return replay(findStrayReader(ctx, [ours]), { get: () => undefined, all: () => [] }, (request) => ({
     ...notSent(request),
     outcome: outcomeOf(request),
   })).value;

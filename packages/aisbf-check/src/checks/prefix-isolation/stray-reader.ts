@@ -54,7 +54,7 @@ function* chatTouchesKey(ctx: CheckContext, chat: Chat, key: string, node: strin
  * Finds a node of this cluster that reads provider state under an undeclared prefix while the declared one is also in use. It sends a chat
  * through each node and watches the idle time of the stray key in Redis.
  */
-export function* strayReader(
+export function* findStrayReader(
   ctx: CheckContext,
   declared: readonly string[],
 ): Judging<{ readonly faultyNode: string; readonly prefix: string } | undefined> {

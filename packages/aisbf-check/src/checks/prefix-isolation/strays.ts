@@ -5,11 +5,11 @@ import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../core/judging.js';
 import { fail, pass, undeclared, unknown } from '../core/results.js';
 import { redisRequest } from '../probes/redis.js';
-import { toldByRedis } from '../scenarios/redis.js';
+import { queryRedis } from '../scenarios/redis.js';
 import { prefixesOf } from './declared.js';
 import { findPossibleSharers } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
-import { strayReader } from './stray-reader.js';
+import { findStrayReader } from './stray-reader.js';
 
 const declaredPrefixes = (ctx: CheckContext): readonly string[] => [
   ...new Set([...(ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis)), ...ctx.cluster.neighbours.flatMap(prefixesOf)]),
@@ -52,7 +52,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
   const before = countKeysRequest(ctx, 'before');
   yield* observe(before);
   const last = hasChatted(yield* afterAll()) ? countKeysRequest(ctx, 'after') : before;
-  const { counts, others = 0, truncated } = yield* toldByRedis(last);
+  const { counts, others = 0, truncated } = yield* queryRedis(last);
   const evidence = [last.key];
   if (counts === undefined) return unknown('inconclusive', 'Redis did not list its keys', evidence, { because: 'foreign-answer' });
   const declared = new Set(declaredPrefixes(ctx));
@@ -72,7 +72,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
       isDefault: first !== undefined,
       ...omitUndefined({ default: first }),
       ...sharers,
-      ...(yield* strayReader(ctx, [...declared])),
+      ...(yield* findStrayReader(ctx, [...declared])),
     });
   }
   const otherKeysNote = others === 0 ? '' : `; ${others} keys belong to other applications`;

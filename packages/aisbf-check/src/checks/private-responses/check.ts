@@ -5,8 +5,8 @@ import { probedNodes } from '../core/nodes.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { judgePart } from './judge-part.js';
 import type { PrivateResponsesKind } from './kind.js';
-import { orderOf, roundOf } from './rounds.js';
-import { subjectsOf } from './subjects.js';
+import { protectedPathRound, sendingOrderOf } from './rounds.js';
+import { protectedPaths } from './subjects.js';
 
 const CHECK = 'private-responses';
 const entry = 'balancer' as const;
@@ -33,8 +33,8 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   ],
   worstCase({ part }, ctx) {
     const kind = part === 'kept' ? 'kept' : 'concurrent';
-    const subjects = subjectsOf(ctx);
-    const sent = subjects.reduce((sum, subject) => sum + orderOf(kind, roundOf(ctx, kind, subject)).length, 0);
+    const subjects = protectedPaths(ctx);
+    const sent = subjects.reduce((sum, subject) => sum + sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length, 0);
     const controls = subjects.reduce((sum, { others }) => sum + others.length, 0) * probedNodes(ctx.cluster).length;
     return { requests: balancerRoots(ctx).length + sent + controls, completions: 0 };
   },

@@ -1,5 +1,5 @@
-import { limitIn } from '../../contracts/client-limits.js';
-import { areClosedInFront, type Exchange, httpExchanges, type Responded } from '../../contracts/exchange.js';
+import { clientRateLimitIn } from '../../contracts/client-limits.js';
+import { areInterceptedByGateway, type Exchange, httpExchanges, type Responded } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { Bearer } from '../../model/probe-request.js';
@@ -13,22 +13,22 @@ import { getRequest, toNode } from '../probes/http.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { holdsContent, successesIn } from './content.js';
 import type { PrivateResponsesKind } from './kind.js';
-import { orderOf, type Part, type Round, roundOf } from './rounds.js';
-import { type Subject, subjectsOf } from './subjects.js';
+import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
+import { type ProtectedPath, protectedPaths } from './subjects.js';
 
 type Result = TestResult<PrivateResponsesKind>;
 
 /** True if a rate limit applied, or if brute-force protection now bans this client with and without a token. */
 function isLimitedOrBanned(owners: readonly Exchange[], others: readonly Exchange[]): boolean {
   const isBanned = ({ reading }: Exchange): boolean => reading.status === 403 && reading.isFromGateway;
-  if ([...owners, ...others].some(({ http }) => http !== undefined && limitIn(http) !== undefined)) return true;
+  if ([...owners, ...others].some(({ http }) => http !== undefined && clientRateLimitIn(http) !== undefined)) return true;
   return owners.some(isBanned) && others.some((one) => one.request.bearer.kind === 'none' && isBanned(one));
 }
 
 const nameOf = (bearer: Bearer): string => (bearer.kind === 'identity' ? bearer.id : 'a client without a token');
 
 /** True if every responding node rejects this client on the path. It is called only if the balancer returned a success. */
-function* isRefusedByNodes(ctx: CheckContext, { path }: Subject, bearer: Bearer): Judging<boolean> {
+function* isRefusedByNodes(ctx: CheckContext, { path }: ProtectedPath, bearer: Bearer): Judging<boolean> {
   const nodes = probedNodes(ctx.cluster);
   const observations = yield* observeAll(nodes.map(({ id }) => getRequest(ctx, { to: toNode(id), bearer, path })));
   const responses = observations.flatMap((one) => httpResponseOf(one) ?? []);
@@ -83,7 +83,7 @@ function* judgeRound(ctx: CheckContext, { subject, own, foreign }: Round): Judgi
   }
   if (withContent.length > 0)
     return unknown('inconclusive', `nodes let everybody read ${path}, so it proves nothing`, evidence, { because: 'authentication-off' });
-  if (areClosedInFront(httpExchanges([...owners, ...others])))
+  if (areInterceptedByGateway(httpExchanges([...owners, ...others])))
     return notApplicable('inconclusive', `the balancer does not expose GET ${path} to any client`, evidence, { because: 'not-exposed' });
   if (isLimitedOrBanned(httpExchanges(owners), httpExchanges(others)))
     return notApplicable('inconclusive', 'the balancer rate-limited this client', evidence, {
@@ -106,8 +106,8 @@ export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
   yield* observeAll(balancerRoots(ctx));
   // This check goes last, because its rejected requests may make brute-force protection ban this client.
   yield* afterAll();
-  const rounds = subjectsOf(ctx).map((subject) => roundOf(ctx, part, subject));
-  yield* observeAll(rounds.flatMap((round) => orderOf(part, round)));
+  const rounds = protectedPaths(ctx).map((subject) => protectedPathRound(ctx, part, subject));
+  yield* observeAll(rounds.flatMap((round) => sendingOrderOf(part, round)));
   const results: Result[] = [];
   for (const round of rounds) results.push(yield* judgeRound(ctx, round));
   const [first] = results.toSorted((a, b) => STATUS_PRIORITY.indexOf(a.status) - STATUS_PRIORITY.indexOf(b.status));

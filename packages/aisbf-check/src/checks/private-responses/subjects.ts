@@ -6,14 +6,14 @@ import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { asIdentity, asNobody, getRequest } from '../probes/http.js';
 
 /** A path that one client may read and others may not. */
-export interface Subject {
+export interface ProtectedPath {
   readonly path: string;
   readonly owner: Identity;
   /** The clients that nodes reject on this path. */
   readonly others: readonly Bearer[];
 }
 
-const subject = (path: string, owner: Identity, other: Identity | undefined): Subject => ({
+const subject = (path: string, owner: Identity, other: Identity | undefined): ProtectedPath => ({
   path,
   owner,
   others: [asNobody, ...(other === undefined ? [] : [asIdentity(other.id)])],
@@ -23,7 +23,7 @@ const subject = (path: string, owner: Identity, other: Identity | undefined): Su
  * Returns the paths to test: a listing for global tokens and one of the dedicated test user. Only listings return the status 200 that caches
  * store. No other user's listing is read, because released nodes would then keep serving that snapshot of the user's configuration.
  */
-export function subjectsOf({ cluster, contract }: CheckContext): readonly Subject[] {
+export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
   const [global] = globalIdentities(cluster);
   const users = userIdentities(cluster);
   const testUser = users.find(({ harness }) => harness === true);
@@ -34,7 +34,7 @@ export function subjectsOf({ cluster, contract }: CheckContext): readonly Subjec
 }
 
 /** Adds a unique query, which nodes ignore. Real clients never send it, so a cache that stores rejections does not affect them. */
-export const marked = ({ seed }: CheckContext, path: string, mark: string): string =>
+export const withUniqueQuery = ({ seed }: CheckContext, path: string, mark: string): string =>
   `${path}?aisbf-check=${digest([seed, path, mark], 12)}`;
 
 /** Returns a GET through the balancer. It is sent after the chats, because most of these requests are meant to be rejected. */

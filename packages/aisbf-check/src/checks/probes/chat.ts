@@ -37,7 +37,7 @@ export interface ChatOptions {
 }
 
 /** Returns the name that the cooldown protection uses for a user's provider. Two users may give different providers the same id. */
-export const ownProvider = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
+export const userProviderName = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
 
 export const modelName = (model: ModelRef): string =>
   model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;
@@ -65,9 +65,9 @@ export function harmKind(model: ModelRef): ChatHarm['kind'] {
 }
 
 /** Returns the provider that a direct model names, or undefined for rotations and autoselects. */
-export function ownCandidates(model: ModelRef, identity: Identity): readonly string[] | undefined {
+export function directProvidersOf(model: ModelRef, identity: Identity): readonly string[] | undefined {
   if (model.kind === 'provider') return [model.id];
-  return model.kind === 'user-provider' ? [ownProvider(identity, model.id)] : undefined;
+  return model.kind === 'user-provider' ? [userProviderName(identity, model.id)] : undefined;
 }
 
 /** Indexes the declared routes by model name. There are routes x nodes chats, so a search of all routes for each chat would be too slow. */

@@ -59,7 +59,7 @@ export function methodsRequest(ctx: CheckContext, node: string, nth: number): Ht
  * Builds a failing login with a made-up name. The node forgets it within minutes, and no other account is affected. It does not count as a
  * read: a node deletes expired sign-ups at every login, and login monitoring may raise an alarm.
  */
-export function failedLogin(ctx: CheckContext, node: string, name: string, nth: string): HttpRequest {
+export function failedLoginRequest(ctx: CheckContext, node: string, name: string, nth: string): HttpRequest {
   const { login } = ctx.contract.dashboard;
   const parts = {
     to: toNode(node),

@@ -82,7 +82,7 @@ export function emptyChat(to: Destination, bearer: Bearer, path: string, options
  * Builds an invalid chat with `bytes` of padding. The node's validation error repeats the whole body, so the response is long.
  * @param nth marks a repetition, which uses a new connection
  */
-export function longResponse(to: Destination, bearer: Bearer, path: string, bytes: number, nth?: number): HttpRequest {
+export function longResponseRequest(to: Destination, bearer: Bearer, path: string, bytes: number, nth?: number): HttpRequest {
   const parts = { to, bearer, method: 'POST' as const, path, body: { padding: 'x'.repeat(bytes) } };
   const fresh = nth === undefined ? {} : { fresh: true };
   const key = requestKey({ ...parts, ...fresh, ...omitUndefined({ nth }) });

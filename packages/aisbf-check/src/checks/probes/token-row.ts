@@ -20,12 +20,12 @@ const TABLE = 'user_api_tokens';
 export interface TokenRow {
   /** The name by which probes refer to the token. Its value is generated at first use. */
   readonly ephemeral: string;
-  readonly leftoversRemoved: SqlRequest;
-  readonly putIn: SqlRequest;
-  readonly isThere: SqlRequest;
+  readonly deleteLeftovers: SqlRequest;
+  readonly insert: SqlRequest;
+  readonly count: SqlRequest;
   /** Returns the statement that enables (1) or disables (0) the token. */
-  switched(active: 0 | 1): SqlRequest;
-  readonly takenOut: SqlRequest;
+  setActive(active: 0 | 1): SqlRequest;
+  readonly remove: SqlRequest;
 }
 
 /**
@@ -41,32 +41,32 @@ export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: 
   const rowFilter = { params: [description, username] };
   return {
     ephemeral,
-    leftoversRemoved: withLimit({
+    deleteLeftovers: withLimit({
       ...write,
       title: 'leftovers of killed runs removed',
       sql: `DELETE FROM ${TABLE} WHERE description LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${BELONGS_TO_USER}`,
       params: [`${DESCRIPTION_PREFIX} %`, username],
     }),
-    putIn: sqlRequest({
+    insert: sqlRequest({
       ...write,
       title: 'token row put in',
       sql: `INSERT INTO ${TABLE} (user_id, token, description, scope) SELECT id, ?, ?, 'mcp' FROM users WHERE username = ?`,
       params: [{ ephemeral }, description, username],
     }),
-    isThere: sqlRequest({
+    count: sqlRequest({
       title: 'token row there',
       account: 'write',
       sql: `SELECT COUNT(*) AS n FROM ${TABLE} WHERE description = ? AND ${BELONGS_TO_USER}`,
       ...rowFilter,
     }),
-    switched: (active) =>
+    setActive: (active) =>
       withLimit({
         ...write,
         title: `token row switched ${active === 1 ? 'on' : 'off'}`,
         sql: `UPDATE ${TABLE} SET is_active = ${active} WHERE description = ? AND ${BELONGS_TO_USER}`,
         ...rowFilter,
       }),
-    takenOut: withLimit({
+    remove: withLimit({
       ...write,
       title: 'token row taken out',
       sql: `DELETE FROM ${TABLE} WHERE description = ? AND ${BELONGS_TO_USER}`,

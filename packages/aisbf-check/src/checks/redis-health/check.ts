@@ -1,7 +1,7 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { unknown } from '../core/results.js';
-import { judgeKeeping, MAX_ENTRIES } from './keeps.js';
+import { judgeKeyRetention, MAX_ENTRIES } from './keeps.js';
 import type { RedisHealthKind } from './kind.js';
 import { judgeLatency } from './latency.js';
 import { MAX_CONTROLS } from './watch.js';
@@ -11,7 +11,7 @@ const CHECK = 'redis-health';
 /** The watch needs up to 7 requests: the start, the canary keys, 4 reads of its results, and a final control. */
 const MAX_WATCH_REQUESTS = 7;
 
-const JUDGES = { writes: judgeWrites, keys: judgeKeeping, latency: judgeLatency } as const;
+const JUDGES = { writes: judgeWrites, keys: judgeKeyRetention, latency: judgeLatency } as const;
 
 const isPart = (part: string | undefined): part is keyof typeof JUDGES => part !== undefined && part in JUDGES;
 

@@ -2,7 +2,7 @@ import type { RedisRequest } from '../../model/probe-request.js';
 import type { Responses } from '../core/judging.js';
 
 /** An entry of the response cache that was found after a chat. */
-export interface Entry {
+export interface CacheEntry {
   readonly key: string;
   /** When it was seen, and when it expires, in milliseconds since the run began. */
   readonly seenMs: number;
@@ -12,8 +12,8 @@ export interface Entry {
 const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ? op.key : undefined);
 
 /** Returns the cache entries that this run's chats were seen to write to Redis, without duplicates. */
-export function entriesIn(responses: Responses): readonly Entry[] {
-  const entries = new Map<string, Entry>();
+export function cacheEntriesIn(responses: Responses): readonly CacheEntry[] {
+  const entries = new Map<string, CacheEntry>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
     if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     for (const [index, { outcome: read }] of outcome.answer.after.entries()) {

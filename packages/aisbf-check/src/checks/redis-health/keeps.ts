@@ -4,10 +4,10 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { fail, notApplicable, pass } from '../core/results.js';
 import { redisRequest } from '../probes/redis.js';
-import { ABSENT } from '../scenarios/cached-chat.js';
-import { type Entry, entriesIn } from './entries.js';
+import { TTL_KEY_MISSING } from '../scenarios/cached-chat.js';
+import { type CacheEntry, cacheEntriesIn } from './entries.js';
 import type { KeyLoss, RedisHealthKind } from './kind.js';
-import { firstLook, watched } from './watch.js';
+import { watchRedis, watchUntilRunEnds } from './watch.js';
 
 /** The maximum number of this run's cache entries that are looked up again at the end. */
 export const MAX_ENTRIES = 6;
@@ -25,13 +25,15 @@ function causeOf(watch: StoreWatch): KeyLoss {
 }
 
 /** Looks the entries up again. For each one that vanished before it expired, `gone` has the milliseconds since it was seen. */
-function* findLostEntries(entries: readonly Entry[]): Judging<{ readonly gone: readonly number[]; readonly evidence: readonly string[] }> {
+function* findLostEntries(
+  entries: readonly CacheEntry[],
+): Judging<{ readonly gone: readonly number[]; readonly evidence: readonly string[] }> {
   const reads = entries.map(({ key }) => redisRequest({ name: 'ttl', key }, 'still-there'));
   const observations = yield* observeAll(reads);
   const gone = observations.flatMap(({ outcome, atMs }, index) => {
     const entry = entries[index];
     const ttl = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.ttl : undefined;
-    return ttl === ABSENT && entry !== undefined && atMs + MIN_REMAINING_TTL_MS < entry.expiresMs ? [atMs - entry.seenMs] : [];
+    return ttl === TTL_KEY_MISSING && entry !== undefined && atMs + MIN_REMAINING_TTL_MS < entry.expiresMs ? [atMs - entry.seenMs] : [];
   });
   return { gone, evidence: reads.map(({ key }) => key) };
 }
@@ -44,13 +46,13 @@ function keysLostResult(watch: StoreWatch, entriesAfterMs: readonly number[], ev
 }
 
 /** Judges whether Redis keeps keys until they expire. It uses this run's canary keys and the cache entries of its chats. */
-export function* judgeKeeping(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { look, first } = yield* firstLook(ctx);
+export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
+  const { look, first } = yield* watchUntilRunEnds(ctx);
   // If keys are lost and the cause is known, there is no need to watch any longer.
   if (first.canaries.gone > 0 && causeOf(first) !== 'deleted') return keysLostResult(first, [], [look.key]);
-  const { watch, responses, evidence } = yield* watched(ctx, undefined);
+  const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { written, gone } = watch.canaries;
-  const entries = entriesIn(responses).slice(0, MAX_ENTRIES);
+  const entries = cacheEntriesIn(responses).slice(0, MAX_ENTRIES);
   const recheck = yield* findLostEntries(entries);
   const allEvidence = [...evidence, ...recheck.evidence];
   const { forMs } = watch;

@@ -5,7 +5,7 @@ import type { Observation, StoreWatch } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Responses } from '../core/judging.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { chatTimes, compare, lateReplies } from './late.js';
+import { chatTimes, compareWithControls, lateReplies } from './late.js';
 
 const ctx = context();
 const page = (nth: number) => getRequest(ctx, { to: toNode('n1'), bearer: asNobody, path: '/', nth });
@@ -55,13 +55,13 @@ test('subtracts the time for which this process was blocked from the duration of
 test('counts a slow reply as proven if a node responded meanwhile, but not if the node was as slow', () => {
   const seen = responses([page(1), 1200, 8], [page(2), 3050, 600]);
   const late = [1000, 3000, 5000].map((fromMs) => ({ fromMs, toMs: fromMs + 700 }));
-  expect(compare(late, seen)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
+  expect(compareWithControls(late, seen)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
 });
 
 test('attributes a slow reply to the link from this machine if a chat completed meanwhile', () => {
   const seen = responses([chat(1), 1200, 90]);
   const late = [{ fromMs: 1000, toMs: 1700 }];
-  expect(compare(late, seen).refuted).toEqual(late);
+  expect(compareWithControls(late, seen).refuted).toEqual(late);
 });
 
 test('compares chats that overlapped a slow reply with all other chats', () => {

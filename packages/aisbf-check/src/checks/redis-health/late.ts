@@ -40,7 +40,7 @@ const isChat = ({ question: request, outcome }: Observation): boolean =>
   outcome.answer.status === 200;
 
 /** The slow replies of Redis, compared with the other requests that were in flight. */
-export interface Compared {
+export interface LateReplyComparison {
   /** The replies during which a control was sent and completed, in less than half the time. */
   readonly proven: readonly Late[];
   /** The replies during which a whole chat completed. The nodes did not wait for Redis, so the link from this machine was slow. */
@@ -51,7 +51,7 @@ export interface Compared {
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
-export function compare(late: readonly Late[], responses: Responses): Compared {
+export function compareWithControls(late: readonly Late[], responses: Responses): LateReplyComparison {
   const all = [...responses.all()];
   const controls = all.filter(isControl).map(spanOf);
   const chats = all.filter(isChat).map(spanOf);
@@ -83,10 +83,14 @@ const MIN_CONFIRMED = 2;
  * @param confirming the slow replies of the confirmation period, in which Redis and the nodes were polled side by side
  */
 export function isProvenLate(late: readonly Late[], confirming: readonly Late[], responses: Responses): boolean {
-  const { proven, refuted } = compare(late, responses);
+  const { proven, refuted } = compareWithControls(late, responses);
   // Long pauses may be too rare to occur twice in one confirmation period.
   const minConfirmed = proven.filter((one) => lengthOf(one) >= PAUSE_MS).length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
-  return proven.length >= MIN_PROVEN && compare(confirming, responses).proven.length >= minConfirmed && refuted.length * 2 < proven.length;
+  return (
+    proven.length >= MIN_PROVEN &&
+    compareWithControls(confirming, responses).proven.length >= minConfirmed &&
+    refuted.length * 2 < proven.length
+  );
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */

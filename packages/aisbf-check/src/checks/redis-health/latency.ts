@@ -6,8 +6,8 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import type { RedisHealthKind } from './kind.js';
-import { chatTimes, compare, isAlwaysSlow, isProvenLate } from './late.js';
-import { watched } from './watch.js';
+import { chatTimes, compareWithControls, isAlwaysSlow, isProvenLate } from './late.js';
+import { watchRedis } from './watch.js';
 
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
 const MIN_LOST_CONNECTIONS = 3;
@@ -20,7 +20,7 @@ const hasStopped = ({ looks = [] }: StoreWatch): boolean => looks.length > 1 && 
  * and chats did not. That rules out a busy machine and a slow link from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { watch, late, again, responses, evidence } = yield* watched(ctx, undefined);
+  const { watch, late, again, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { replies, medianMs, forMs } = watch;
   const { times, words } = watch.lost;
   if (times >= MIN_LOST_CONNECTIONS) {
@@ -36,7 +36,7 @@ export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealth
       ...data,
       // If Redis stopped replying, the pattern is one of failures and not of delays.
       ...(hasStopped(watch) ? {} : { delay: isAlwaysSlow(watch, late) ? 'slow' : 'pauses' }),
-      othersMs: compare(late, responses).othersMs,
+      othersMs: compareWithControls(late, responses).othersMs,
       ...omitUndefined({ chatsMs }),
     });
   }

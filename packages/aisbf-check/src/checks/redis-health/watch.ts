@@ -41,7 +41,7 @@ export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisReques
   });
 
 /** Everything that the watch has seen by the end of a run. */
-export interface Watched {
+export interface WatchSummary {
   readonly watch: StoreWatch;
   readonly late: readonly Late[];
   /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
@@ -97,7 +97,7 @@ function* beginWatch(ctx: CheckContext): Judging<Observation> {
 }
 
 /** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
-export function* watchedSoFar(ctx: CheckContext): Judging<Pick<Watched, 'watch' | 'evidence'> | undefined> {
+export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'watch' | 'evidence'> | undefined> {
   if (!mayRepeat(ctx) || !allowed(ctx, 'mutates')) return undefined;
   yield* beginWatch(ctx);
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
@@ -106,7 +106,7 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<Watched, 'watch' 
 }
 
 /** Watches Redis until all other probes of the run are done, and reads the results (`first`). Ends the test case if Redis does not respond. */
-export function* firstLook(
+export function* watchUntilRunEnds(
   ctx: CheckContext,
 ): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
   const began = yield* beginWatch(ctx);
@@ -116,10 +116,10 @@ export function* firstLook(
 }
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
-export const watched = shared(
+export const watchRedis = shared(
   () => '',
-  function* (ctx, _: undefined): Judging<Watched> {
-    const { began, look, first } = yield* firstLook(ctx);
+  function* (ctx, _: undefined): Judging<WatchSummary> {
+    const { began, look, first } = yield* watchUntilRunEnds(ctx);
     const late = lateReplies(first, began.atMs);
     if (late.length < MIN_LATE_TO_CONFIRM && !needsConfirmation(ctx, first, late))
       return { watch: first, late, again: undefined, responses: yield* afterAll(), evidence: [look.key] };

@@ -6,9 +6,9 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { allowed } from '../core/nodes.js';
 import { fail, mutatesNotAllowed, notApplicable, pass } from '../core/results.js';
-import { entriesIn } from './entries.js';
+import { cacheEntriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
-import { firstLook, watched, watchedSoFar } from './watch.js';
+import { watchedSoFar, watchRedis, watchUntilRunEnds } from './watch.js';
 
 /** Maps the first word of a Redis error to the cause. */
 const CAUSES: readonly (readonly [RegExp, WriteRefusal])[] = [
@@ -49,15 +49,15 @@ function* judgeEarlyRefusal(ctx: CheckContext): Judging<TestResult<RedisHealthKi
   const seen = yield* watchedSoFar(ctx);
   const refused = seen && judgeAllRefused(seen.watch, seen.evidence);
   if (refused?.data.cause !== 'read-only') return refused;
-  const { first, look, responses } = yield* firstLook(ctx);
-  return entriesIn(responses).length > 0 ? undefined : judgeAllRefused(first, [look.key]);
+  const { first, look, responses } = yield* watchUntilRunEnds(ctx);
+  return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(first, [look.key]);
 }
 
 /** Judges whether the shared Redis accepts writes. */
 export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   const early = yield* judgeEarlyRefusal(ctx);
   if (early !== undefined) return early;
-  const { watch, responses, evidence } = yield* watched(ctx, undefined);
+  const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { writes, denied, forMs } = watch;
   const [first] = writes.words;
   if (first !== undefined && writes.words.every(isAccountError))
@@ -68,7 +68,7 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   if (refusal !== undefined) {
     const data = { ...refusal, tried: writes.tried, refused: writes.refused, forMs };
     // The address is a replica: the nodes write to the primary, and their entries arrive here.
-    if (refusal.cause === 'read-only' && entriesIn(responses).length > 0)
+    if (refusal.cause === 'read-only' && cacheEntriesIn(responses).length > 0)
       return pass('this address is a read-only replica, and it receives what the nodes write', evidence, data);
     return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, data);
   }

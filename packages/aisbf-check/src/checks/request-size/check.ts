@@ -10,9 +10,9 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, pass, undeclared, unknown } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import type { RequestSizeKind } from './kind.js';
-import { isRead, otherReason, provesNothing, TIMEOUT, wordsOf } from './responses.js';
-import { SEARCH_REQUESTS, sizeLimitOf } from './size-limit.js';
-import { SMALL, sendersOf, sizedChat } from './sized-chat.js';
+import { describeSizeResponse, inconclusiveSizeResult, TIMEOUT, unrelatedFailureOf, wasBodyRead } from './responses.js';
+import { findSizeLimit, SEARCH_REQUESTS } from './size-limit.js';
+import { SMALL_BODY_BYTES, sendersOf, sizedChat } from './sized-chat.js';
 
 const CHECK = 'request-size';
 const BALANCER: Destination = { kind: 'balancer' };
@@ -32,10 +32,10 @@ function* findAcceptedSender(
   senders: readonly Identity[],
   first: Identity,
 ): Judging<{ readonly identity: Identity; readonly small: Observation }> {
-  let tried = { identity: first, small: yield* observe(sizedChat(ctx, to, first, SMALL)) };
+  let tried = { identity: first, small: yield* observe(sizedChat(ctx, to, first, SMALL_BODY_BYTES)) };
   for (const identity of senders) {
-    if (isRead(tried.small)) break;
-    tried = { identity, small: yield* observe(sizedChat(ctx, to, identity, SMALL)) };
+    if (wasBodyRead(tried.small)) break;
+    tried = { identity, small: yield* observe(sizedChat(ctx, to, identity, SMALL_BODY_BYTES)) };
   }
   return tried;
 }
@@ -44,27 +44,27 @@ const passResult = (large: Observation, bytes: number, declared: number): Result
   pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared });
 
 function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number, first: Observation): Judging<Result> {
-  const { data, what, evidence } = yield* sizeLimitOf(ctx, BALANCER, identity, declared, first);
+  const { data, what, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, declared, first);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
   const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, declared)));
-  const conclusive = direct.filter((one) => httpResponseOf(one) !== undefined && otherReason(one) === undefined);
+  const conclusive = direct.filter((one) => httpResponseOf(one) !== undefined && unrelatedFailureOf(one) === undefined);
   if (conclusive.length === 0)
     return unknown('inconclusive', `${what}; no node responded directly, so the limit may be the balancer's or the nodes'`, evidence, {
       ...data,
       because: 'no-node-answered',
     });
-  if (!conclusive.some(isRead)) return fail('size-refused-by-nodes', `${what}; the nodes also reject it directly`, evidence, data);
+  if (!conclusive.some(wasBodyRead)) return fail('size-refused-by-nodes', `${what}; the nodes also reject it directly`, evidence, data);
   return fail('size-refused', `through the balancer ${what}; the nodes accept it directly`, evidence, data);
 }
 
 function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declared: number, first: Observation): Judging<Result> {
-  const { data, what, evidence } = yield* sizeLimitOf(ctx, toNode(node), identity, declared, first);
+  const { data, what, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, declared, first);
   return fail('size-refused', `on ${node} ${what}`, evidence, data);
 }
 
 /** Returns the request size for each node: the declared size, or less if the total would be too large. */
 const bytesForNode = ({ cluster }: CheckContext, declared: number): number =>
-  Math.min(declared, Math.max(SMALL, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
+  Math.min(declared, Math.max(SMALL_BODY_BYTES, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
 
 /** Checks that a request of `entry.maxBodyBytes` is accepted. If it is not, the check finds the limit and which component sets it. */
 export const requestSize: Check<RequestSizeKind> = defineCheck({
@@ -89,16 +89,16 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     const to = node === undefined ? BALANCER : toNode(node);
     const bytes = node === undefined ? declared : bytesForNode(ctx, declared);
     const large = yield* observe(sizedChat(ctx, to, first, bytes));
-    if (isRead(large)) return passResult(large, bytes, declared);
+    if (wasBodyRead(large)) return passResult(large, bytes, declared);
     // Each repetition would time out as well.
-    if (otherReason(large) === TIMEOUT) end(provesNothing(TIMEOUT, bytes, [large.question.key]));
+    if (unrelatedFailureOf(large) === TIMEOUT) end(inconclusiveSizeResult(TIMEOUT, bytes, [large.question.key]));
     const { identity, small } = yield* findAcceptedSender(ctx, to, senders, first);
-    if (!isRead(small))
-      return unknown('inconclusive', `a small request is not accepted either: ${wordsOf(small)}`, [small.question.key], {
+    if (!wasBodyRead(small))
+      return unknown('inconclusive', `a small request is not accepted either: ${describeSizeResponse(small)}`, [small.question.key], {
         because: 'no-node-answered',
       });
     const retry = yield* observe(sizedChat(ctx, to, identity, bytes));
-    if (isRead(retry)) return passResult(retry, bytes, declared);
+    if (wasBodyRead(retry)) return passResult(retry, bytes, declared);
     return yield* node === undefined ? judgeBalancer(ctx, identity, bytes, retry) : judgeNode(ctx, node, identity, bytes, retry);
   },
 });

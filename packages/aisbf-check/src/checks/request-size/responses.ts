@@ -33,21 +33,21 @@ const UNRELATED_FAILURES: Readonly<Record<number, UnrelatedFailure>> = {
 
 export const TIMEOUT: UnrelatedFailure = { because: 'timeout', words: 'no response came in time' };
 
-export function otherReason(observation: Observation): UnrelatedFailure | undefined {
+export function unrelatedFailureOf(observation: Observation): UnrelatedFailure | undefined {
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isTimeout(outcome.class)) return TIMEOUT;
   return UNRELATED_FAILURES[httpResponseOf(observation)?.status ?? 0];
 }
 
 /** Returns the result for a failure that neither proves nor excludes a size limit. */
-export const provesNothing = ({ because, words }: UnrelatedFailure, declared: number, evidence: readonly string[]): ProbeResult =>
+export const inconclusiveSizeResult = ({ because, words }: UnrelatedFailure, declared: number, evidence: readonly string[]): ProbeResult =>
   unknown('inconclusive', `a request of ${declared} bytes failed, but that proves no size limit: ${words}`, evidence, {
     because,
     declared,
   });
 
 /** Whether a node read the whole request. The proof is its JSON error about the unknown model in the body. */
-export function isRead(observation: Observation): boolean {
+export function wasBodyRead(observation: Observation): boolean {
   const http = httpResponseOf(observation);
   return (
     http !== undefined &&
@@ -58,7 +58,7 @@ export function isRead(observation: Observation): boolean {
 }
 
 /** Describes a response in a few words, for a reason. */
-export function wordsOf(observation: Observation): string {
+export function describeSizeResponse(observation: Observation): string {
   const { status, words } = readResponse(observation.question, observation.outcome);
   if (status !== undefined) return `HTTP ${status} ${shortened(words, 80)}`.trim();
   return observation.outcome.kind === 'unanswered' ? `no response (${observation.outcome.class})` : 'not sent';

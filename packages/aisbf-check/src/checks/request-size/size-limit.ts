@@ -6,8 +6,8 @@ import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observeAll } from '../core/judging.js';
 import { unknown } from '../core/results.js';
 import type { RequestSizeKind } from './kind.js';
-import { isRead, otherReason, provesNothing, TOO_LARGE, wordsOf } from './responses.js';
-import { SMALL, sizedChat } from './sized-chat.js';
+import { describeSizeResponse, inconclusiveSizeResult, TOO_LARGE, unrelatedFailureOf, wasBodyRead } from './responses.js';
+import { SMALL_BODY_BYTES, sizedChat } from './sized-chat.js';
 
 /** The declared size is divided by these numbers to narrow down the real limit. */
 const DIVISORS = [2, 4, 16, 64, 256] as const;
@@ -30,7 +30,7 @@ export interface SizeLimit {
 }
 
 /** After the declared size was refused once, confirms that and narrows down the limit. Ends the test case if no limit can be proven. */
-export function* sizeLimitOf(
+export function* findSizeLimit(
   ctx: CheckContext,
   to: Destination,
   identity: Identity,
@@ -38,19 +38,19 @@ export function* sizeLimitOf(
   first: Observation,
 ): Judging<SizeLimit> {
   const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, declared, nth + 1));
-  const smaller = DIVISORS.map((divisor) => Math.max(SMALL, Math.floor(declared / divisor)));
+  const smaller = DIVISORS.map((divisor) => Math.max(SMALL_BODY_BYTES, Math.floor(declared / divisor)));
   const observations = [
     first,
     ...(yield* observeAll(repetitions)),
     ...(yield* observeAll([...new Set(smaller)].map((bytes) => sizedChat(ctx, to, identity, bytes, 1)))),
   ];
   const evidence = observations.map(({ question: request }) => request.key);
-  const refusals = observations.filter((one) => !isRead(one) && otherReason(one) === undefined);
-  const [unrelated] = observations.flatMap((one) => otherReason(one) ?? []);
+  const refusals = observations.filter((one) => !wasBodyRead(one) && unrelatedFailureOf(one) === undefined);
+  const [unrelated] = observations.flatMap((one) => unrelatedFailureOf(one) ?? []);
   // A node that refuses a large request closes the connection before it has read it, and the balancer reports only that.
   const isExplicit = refusals.some((one) => httpResponseOf(one)?.status === TOO_LARGE);
-  if (unrelated !== undefined && !isExplicit) end(provesNothing(unrelated, declared, evidence));
-  const accepted = Math.max(0, ...bytesOf(observations.filter(isRead)));
+  if (unrelated !== undefined && !isExplicit) end(inconclusiveSizeResult(unrelated, declared, evidence));
+  const accepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));
   const refused = Math.min(...bytesOf(refusals));
   // With a limit, every accepted size is below every refused one. With an intermittent failure it is not.
   if (accepted === 0 || accepted >= refused)
@@ -60,7 +60,7 @@ export function* sizeLimitOf(
         declared,
       }),
     );
-  const data = { declared, accepted, refused, response: wordsOf(refusals[0] ?? first) };
+  const data = { declared, accepted, refused, response: describeSizeResponse(refusals[0] ?? first) };
   const what = `a request of ${refused} bytes gets ${data.response}, while one of ${accepted} bytes is accepted; ${declared} bytes are declared`;
   return { data, what, evidence };
 }

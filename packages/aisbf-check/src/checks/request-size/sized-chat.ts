@@ -6,7 +6,7 @@ import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { asIdentity, factorsOf } from '../probes/http.js';
 
 /** A request size that is below any limit. */
-export const SMALL = 512;
+export const SMALL_BODY_BYTES = 512;
 
 /** No provider has this name, so a node reads the request and then reports an unknown model. */
 const NO_MODEL = 'aisbf-check-no-such-provider/none';

@@ -3,22 +3,22 @@ import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
-import { mostSends } from '../core/retries.js';
+import { maxPollsWithin } from '../core/retries.js';
 import { missingForCanary } from '../scenarios/canary-row.js';
-import { type ChangeKind, type ChangeWords, judgeChanges } from '../scenarios/changes.js';
-import { notForHere, windowMs } from '../scenarios/convergence.js';
+import { type ChangeKind, type ChangeRules, judgeChanges } from '../scenarios/changes.js';
+import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
 import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
 
 const CHECK = 'revocation';
 
-const tokenChangeRules: ChangeWords = {
-  shown: {
+const tokenChangeRules: ChangeRules = {
+  expectations: {
     added: 'know a new token',
     'switched-off': 'reject a disabled token',
     'switched-on': 'know a token that was switched on again',
     deleted: 'reject a deleted token',
   } satisfies Record<ChangeName, string>,
-  strange: ({ node, ask: send }, status) =>
+  judgeUnexpected: ({ node, ask: send }, status) =>
     status >= 200 && status < 300
       ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [send.key], {
           because: 'authentication-off',
@@ -38,13 +38,13 @@ export const revocation: Check<ChangeKind> = defineCheck({
     if (isAuthenticationOff(ctx.cluster)) return AUTHENTICATION_OFF;
     const missing = missingForCanary(ctx);
     if (missing !== undefined) return noneDeclared(missing);
-    return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : notForHere(ctx);
+    return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
   needs: () => [['mutates']],
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   sharesCost: () => 'series',
   worstCase: (_testCase, ctx) => ({
-    requests: probedNodes(ctx.cluster).length * changeNames.length * mostSends(windowMs(ctx)),
+    requests: probedNodes(ctx.cluster).length * changeNames.length * maxPollsWithin(convergenceWindowMs(ctx)),
     completions: 0,
   }),
   *judge({ node = '' }, ctx) {

@@ -1,7 +1,7 @@
 import type { Identity } from '../../cluster-file/cluster.js';
-import { MARK } from '../config-convergence/person.js';
+import { TEST_ROTATION_PREFIX } from '../config-convergence/person.js';
 import type { Check, CheckContext } from '../core/check.js';
-import { toDeclare } from '../core/declare.js';
+import { declarationHint } from '../core/declare.js';
 import { testUserOf } from '../core/nodes.js';
 import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
@@ -11,8 +11,9 @@ import type { AgreementKind } from '../scenarios/agreement/kind.js';
  * Returns a JMESPath expression that selects the ids of the user's own entries. It excludes the global entries that an administrator also
  * sees, and test rotations (named with `MARK`) that the check `config-convergence` could not remove because a node went down.
  */
-const userIdsIn = (list: string): string => `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${MARK}')][0])`;
-const USER_MODEL_IDS = `sort(data[?source != 'global' && !contains(id, '${MARK}')].id)`;
+const userIdsIn = (list: string): string =>
+  `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${TEST_ROTATION_PREFIX}')][0])`;
+const USER_MODEL_IDS = `sort(data[?source != 'global' && !contains(id, '${TEST_ROTATION_PREFIX}')].id)`;
 
 interface Listing {
   readonly id: string;
@@ -36,7 +37,7 @@ function itemOf(ctx: CheckContext, { id, username = '' }: Identity, { id: item, 
   const expectation = isInDatabase
     ? {
         expect: 'rows' as const,
-        sql: `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ? AND c.${column} NOT LIKE '${MARK}%'`,
+        sql: `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ? AND c.${column} NOT LIKE '${TEST_ROTATION_PREFIX}%'`,
       }
     : { expect: 'agree' as const };
   return {
@@ -55,6 +56,6 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => itemOf(ctx, user, listing));
   },
-  none: `needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node; ${toDeclare('testUser')}`,
+  none: `needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node; ${declarationHint('testUser')}`,
   namesReader: true,
 });

@@ -1,5 +1,5 @@
 import type { Identity } from '../../cluster-file/cluster.js';
-import { areClosedInFront } from '../../contracts/exchange.js';
+import { areInterceptedByGateway } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { validationErrorSchema } from '../../contracts/schemas.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -43,7 +43,7 @@ const isServed = ({ http, verdict }: RootRequest): boolean => http !== undefined
 /** Whether the nodes serve their root page directly, while the balancer consistently responds with something else. */
 export function* isRootClosed(ctx: CheckContext, balanced: readonly RootRequest[], direct: readonly RootRequest[]): Judging<boolean> {
   if (!direct.some(isServed) || balanced.some(isServed)) return false;
-  if (areClosedInFront(balanced)) return true;
+  if (areInterceptedByGateway(balanced)) return true;
   // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer. In that case chats fail as well.
   const outcomes = new Set(balanced.map(({ http, lost }) => http?.status ?? (lost === 'reset' ? 'closed' : lost)));
   const [outcome] = outcomes;
@@ -55,4 +55,5 @@ export function* isRootClosed(ctx: CheckContext, balanced: readonly RootRequest[
 
 /** Whether a gateway rejects the empty chats as malformed, which they are. A gateway that returns the same status for the root rejects everything. */
 export const areValidatedInFront = (chats: readonly RootRequest[], root: RootRequest): boolean =>
-  areClosedInFront(chats) && chats.every(({ reading: { status } }) => (status === 400 || status === 422) && status !== root.reading.status);
+  areInterceptedByGateway(chats) &&
+  chats.every(({ reading: { status } }) => (status === 400 || status === 422) && status !== root.reading.status);

@@ -19,25 +19,25 @@ const MAX_SEQUENTIAL_REQUESTS = 60;
  * probability of at most n(1-1/n)^m (union bound of the coupon collector's problem: Motwani and Raghavan, Randomized Algorithms, 3.6).
  * The result is the smallest m that brings this to 0.1%, but at least 2n, which is twice what a round robin needs.
  */
-export function requestsToMeetAll(nodes: number): number {
+export function requestsToReachAllNodes(nodes: number): number {
   if (nodes <= 1) return 3;
   return Math.max(2 * nodes, Math.ceil(Math.log(MAX_MISS_PROBABILITY / nodes) / Math.log(1 - 1 / nodes)));
 }
 
 /** Returns how many requests are sent one at a time, so that their order can be analyzed. */
 const sequenceLength = (nodes: number): number =>
-  Math.min(MAX_SEQUENTIAL_REQUESTS, Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToMeetAll(nodes), MIN_PERIODS * (nodes + 1)));
+  Math.min(MAX_SEQUENTIAL_REQUESTS, Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToReachAllNodes(nodes), MIN_PERIODS * (nodes + 1)));
 
 /** Builds a `GET /` through the balancer on a new connection. */
-export const throughBalancer = (ctx: CheckContext, nth: number | string): HttpRequest =>
+export const balancerRootRequest = (ctx: CheckContext, nth: number | string): HttpRequest =>
   getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path: ctx.contract.endpoints.root.path, fresh: true, nth });
 
 /** Builds all `GET /` requests through the balancer. The first ones are marked `inTurn`, so the runner sends them one at a time. */
 export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
   const nodes = probedNodes(ctx.cluster).length;
   const sequence = sequenceLength(nodes);
-  const count = Math.max(sequence, requestsToMeetAll(nodes));
-  return Array.from({ length: count }, (_, nth) => ({ ...throughBalancer(ctx, nth), ...(nth < sequence ? { inTurn: true } : {}) }));
+  const count = Math.max(sequence, requestsToReachAllNodes(nodes));
+  return Array.from({ length: count }, (_, nth) => ({ ...balancerRootRequest(ctx, nth), ...(nth < sequence ? { inTurn: true } : {}) }));
 });
 
 /** Builds a `GET /` to a node directly. */

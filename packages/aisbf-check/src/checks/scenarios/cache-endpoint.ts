@@ -19,7 +19,7 @@ export interface CachedModel {
 }
 
 /** Builds the query for the endpoint of a user's provider, which only the database has. It reads no other setting, as those include API keys. */
-export function ownEndpointRequest({ identity, model }: CachedModel): SqlRequest {
+export function userEndpointRequest({ identity, model }: CachedModel): SqlRequest {
   return sqlRequest({
     title: `endpoint of ${identity.username}'s own ${model.id}`,
     sql: "SELECT JSON_UNQUOTE(JSON_EXTRACT(p.config, '$.endpoint')) AS endpoint FROM user_providers p JOIN users u ON u.id = p.user_id WHERE u.username = ? AND p.provider_id = ?",
@@ -31,7 +31,7 @@ const endpointRow = z.looseObject({ endpoint: z.string() });
 
 function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
   if (ctx.cluster.mysql === undefined) end(undeclared('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
-  const request = ownEndpointRequest(chat);
+  const request = userEndpointRequest(chat);
   const { outcome } = yield* observe(request);
   const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) end(noResponse);
@@ -45,7 +45,7 @@ function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Readin
  * Returns the provider endpoint that this node puts into its response cache keys, or '' for rotations and autoselects. Ends the test case if
  * the endpoint cannot be read.
  */
-export function* endpointFor(ctx: CheckContext, node: string, chat: CachedModel): Judging<Reading<string>> {
+export function* cacheKeyEndpoint(ctx: CheckContext, node: string, chat: CachedModel): Judging<Reading<string>> {
   const { model } = chat;
   if (model.kind === 'user-provider') return yield* readUserEndpoint(ctx, chat);
   return model.kind === 'provider' ? yield* providerEndpoint(ctx, toNode(node), model.id) : { value: '', evidence: [] };

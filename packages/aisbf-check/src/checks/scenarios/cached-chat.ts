@@ -10,15 +10,15 @@ import { bracketRequest } from '../probes/bracket.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
 import { endpointOf, type Reading } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
-import { NO_WAY, prepareChat } from './send-chat.js';
-import { isWrongWay, meaningOf } from './ways.js';
+import { NO_CHAT_ENDPOINT, prepareChat } from './send-chat.js';
+import { isWrongTarget, meaningOf } from './ways.js';
 
 /** How long to wait for the cache entry. A node sends the response before it writes the entry. */
 const CACHE_WRITE_TIMEOUT_MS = 2000;
 
 /** The TTL that Redis reports for a missing key, and for a key that never expires. */
-export const ABSENT = -2;
-export const ENDLESS = -1;
+export const TTL_KEY_MISSING = -2;
+export const TTL_NO_EXPIRY = -1;
 
 /** A chat, the probe that sends it and then reads Redis (`bracket`), and the outcome of that probe. */
 export interface CachedChat {
@@ -38,12 +38,12 @@ export interface Entry {
  * knows the route. Ends the test case if the chat cannot or must not be sent.
  */
 export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
-  const { on, ways } = yield* prepareChat(ctx, { to, chat });
+  const { buildRequest, ways } = yield* prepareChat(ctx, { to, chat });
   const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
   const targetName = to.kind === 'neighbour' ? to.name : destinationName(to);
   let firstRejected: CachedChat | undefined;
   for (const target of ways) {
-    const request = on(to, target);
+    const request = buildRequest(to, target);
     if (request === undefined) continue;
     const bracket = bracketRequest({
       title: `response-cache entry of a chat through ${targetName}`,
@@ -55,10 +55,10 @@ export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entr
     const { outcome } = yield* observe(bracket);
     const sent = { chat: request, bracket, outcome };
     const meaning = outcome.kind === 'answered' ? yield* meaningOf(request) : undefined;
-    if (meaning === undefined || !isWrongWay(meaning)) return sent;
+    if (meaning === undefined || !isWrongTarget(meaning)) return sent;
     firstRejected ??= sent;
   }
-  return firstRejected ?? end(NO_WAY);
+  return firstRejected ?? end(NO_CHAT_ENDPOINT);
 }
 
 const ttlOutcome = ({ outcome }: CachedChat, nth: number): Outcome | undefined =>
@@ -78,7 +78,7 @@ export function whyNoTtl(sent: CachedChat, nth = 0): ProbeResult {
 }
 
 /** Builds a scan for the cache keys of the same messages under any prefix. */
-export const elsewhereRequest = (key: string): RedisRequest =>
+export const anyPrefixScanRequest = (key: string): RedisRequest =>
   redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(/\|msgs:([^|]*)/.exec(key)?.[1] ?? '')}|*` });
 
 /** Returns a provider's endpoint as this destination lists it. It is part of the cache key. Ends the test case if the provider is not listed. */

@@ -17,10 +17,10 @@ function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   return bracketRequest({
     title: `a token row of ${identity.username ?? ''}, asked for on every node`,
     effect: 'mutates',
-    setup: [row.leftoversRemoved, row.putIn],
-    before: [row.isThere],
+    setup: [row.deleteLeftovers, row.insert],
+    before: [row.count],
     stimuli: probedNodes(ctx.cluster).map((node) => tokenProbe(ctx, toNode(node.id), { kind: 'ephemeral', name: row.ephemeral })),
-    teardown: [row.takenOut],
+    teardown: [row.remove],
   });
 }
 

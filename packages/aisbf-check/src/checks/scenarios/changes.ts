@@ -5,7 +5,7 @@ import { type Judging, observe, resultOf } from '../core/judging.js';
 import { fail, notEvaluated, pass, unknown } from '../core/results.js';
 import { shows } from '../core/sight.js';
 import { withoutResponse } from '../core/without-response.js';
-import { admitted } from './admitted.js';
+import { sendUnlessRateLimited } from './admitted.js';
 import { rowVanished } from './canary-row.js';
 
 /** The result codes and data of checks that change shared state and expect every node to show the change. */
@@ -26,15 +26,15 @@ export interface ChangeKind {
 type ChangeOutcome = ConvergenceResponse['changes'][number];
 
 /** The wording and the special cases of one kind of change. */
-export interface ChangeWords {
+export interface ChangeRules {
   /** Maps the name of a change to what a node must do, for use after "did not": `know a new token`. */
-  readonly shown: Readonly<Record<string, string>>;
+  readonly expectations: Readonly<Record<string, string>>;
   /** Judges a response that shows neither the old nor the new state. Undefined leaves it to be reported as unexpected. */
-  readonly strange?: (watcher: Watcher, status: number) => ProbeResult | undefined;
+  readonly judgeUnexpected?: (watcher: Watcher, status: number) => ProbeResult | undefined;
   /** Returns a result if the old state proves nothing against the node, otherwise undefined. */
-  readonly excuse?: (watcher: Watcher) => Judging<ProbeResult | undefined>;
+  readonly explainOldState?: (watcher: Watcher) => Judging<ProbeResult | undefined>;
   /** If true, a rejected request is an authentication failure and not one of the states being watched. */
-  readonly mustBeLetIn?: true;
+  readonly requiresAccess?: true;
 }
 
 /** Returns when a node showed each of the changes. */
@@ -67,25 +67,25 @@ function* judgeMissedChange(
   { name, withinMs }: Change,
   watcher: Watcher,
   lastMs: number,
-  rules: ChangeWords,
+  rules: ChangeRules,
 ): Judging<TestResult<ChangeKind>> {
   const { node, ask: pollRequest, meanwhile: oldState } = watcher;
   // The last response of each watcher is recorded by itself, so this sends nothing.
-  const { http, reading, observation } = yield* admitted(pollRequest);
+  const { http, reading, observation } = yield* sendUnlessRateLimited(pollRequest);
   const { status } = http;
   const evidence = [pollRequest.key];
   if (shows(pollRequest, observation.outcome, oldState)) {
     if (lastMs < withinMs)
       return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
-    const excuse = rules.excuse === undefined ? undefined : yield* rules.excuse(watcher);
+    const excuse = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);
     if (excuse !== undefined) return excuse;
-    const reason = `${node} did not ${rules.shown[name] ?? `show ${name}`} within ${withinMs / 1000} s`;
+    const reason = `${node} did not ${rules.expectations[name] ?? `show ${name}`} within ${withinMs / 1000} s`;
     return fail('change-not-seen', reason, evidence, { change: name, status });
   }
-  const unexpected = rules.strange?.(watcher, status);
+  const unexpected = rules.judgeUnexpected?.(watcher, status);
   if (unexpected !== undefined) return unexpected;
   const { refusal } = reading;
-  if (rules.mustBeLetIn === true && refusal !== undefined)
+  if (rules.requiresAccess === true && refusal !== undefined)
     return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
   const statusReason = `${node} returned ${status} to the request for the change`;
   return status === 200 || status === 403
@@ -98,7 +98,7 @@ function* judgeFirstMissed(
   changes: readonly Change[],
   outcomes: readonly ChangeOutcome[],
   node: string,
-  rules: ChangeWords,
+  rules: ChangeRules,
 ): Judging<TestResult<ChangeKind> | undefined> {
   for (const change of changes) {
     const done = outcomes.find(({ name }) => name === change.name);
@@ -115,7 +115,7 @@ function* judgeFirstMissed(
 }
 
 /** Makes the changes, once for all nodes, and judges whether one node showed each of them in time. */
-export function* judgeChanges(request: ConvergenceRequest, node: string, rules: ChangeWords): Judging<TestResult<ChangeKind>> {
+export function* judgeChanges(request: ConvergenceRequest, node: string, rules: ChangeRules): Judging<TestResult<ChangeKind>> {
   const { outcome } = yield* observe(request);
   const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) return noResponse;

@@ -1,4 +1,4 @@
-import { saysMissing } from '../../model/mysql-missing.js';
+import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { Observation } from '../../model/observation.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
@@ -38,7 +38,7 @@ const selectColumnsRequest = (table: string, columns: readonly string[]): SqlReq
   sqlRequest({ title: `columns of ${table} that are not shown`, sql: `SELECT ${columns.join(', ')} FROM ${table} LIMIT 0` });
 
 /** The columns that do not exist, and the results for tables that the account may not read (`hidden`). */
-export interface Missing {
+export interface MissingColumns {
   readonly columns: Readonly<Record<string, readonly string[]>>;
   readonly hidden: readonly { readonly table: string; readonly verdict: ProbeResult }[];
 }
@@ -49,7 +49,7 @@ export interface Missing {
  */
 export const missingColumns = shared(
   () => '',
-  function* (ctx, _: undefined): Judging<Missing | undefined> {
+  function* (ctx, _: undefined): Judging<MissingColumns | undefined> {
     const unlisted = unlistedColumns(ctx, yield* observe(columnsRequest(ctx)));
     if (unlisted === undefined) return undefined;
     const controls = yield* observeAll(unlisted.map(([table, names]) => selectColumnsRequest(table, names)));
@@ -57,7 +57,7 @@ export const missingColumns = shared(
       const control = controls[index];
       const verdict = control === undefined ? undefined : withoutResponse(control.question, control.outcome);
       // Records of older versions have no control.
-      const isMissing = verdict?.data.because === 'not-asked' || saysMissing(verdict?.data.message);
+      const isMissing = verdict?.data.because === 'not-asked' || isMissingTableOrColumnError(verdict?.data.message);
       return verdict === undefined ? [] : [{ table, names, verdict, isMissing }];
     });
     return {

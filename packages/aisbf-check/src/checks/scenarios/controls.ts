@@ -7,7 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, together } from '../core/judging.js';
 import { completingRoutes, identityOf } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
-import { isRefusedThere } from './door.js';
+import { isIdentityRejected } from './door.js';
 
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 
@@ -44,7 +44,7 @@ function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging
   const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
   let chosen = candidates[0];
   for (const caller of candidates) {
-    if (yield* isRefusedThere(ctx, to, caller.identity)) continue;
+    if (yield* isIdentityRejected(ctx, to, caller.identity)) continue;
     chosen = caller;
     break;
   }

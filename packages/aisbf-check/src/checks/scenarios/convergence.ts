@@ -11,10 +11,10 @@ const DEFAULT_SETTINGS: Convergence = { withinSeconds: 5, inProduction: false };
 const settingsOf = (ctx: CheckContext): Convergence => ctx.cluster.convergence ?? DEFAULT_SETTINGS;
 
 /** Returns the time within which every node must show a change. */
-export const windowMs = (ctx: CheckContext): number => settingsOf(ctx).withinSeconds * 1000;
+export const convergenceWindowMs = (ctx: CheckContext): number => settingsOf(ctx).withinSeconds * 1000;
 
 /** Returns the reason why test changes are forbidden in this environment, or undefined. They also need the permission `mutates`. */
-export function notForHere(ctx: CheckContext): string | undefined {
+export function whyChangesAreForbidden(ctx: CheckContext): string | undefined {
   const { environment } = ctx.cluster;
   const isProduction = ctx.legacyWrites ? environment.toLowerCase() === 'production' : isProductionName(environment);
   if (!isProduction || settingsOf(ctx).inProduction) return undefined;

@@ -7,7 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll, together } from '../core/judging.js';
 import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
-import { asIdentity, asNobody, emptyChat, getRequest, longResponse } from '../probes/http.js';
+import { asIdentity, asNobody, emptyChat, getRequest, longResponseRequest } from '../probes/http.js';
 
 /** The result codes of the delivery test, which checks that compressed and long responses arrive intact from a node or the balancer. */
 export interface DeliveryKind {
@@ -54,7 +54,7 @@ function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[]
   if (caller === undefined) return [compressed(root)];
   const [bearer, path] = [asIdentity(caller.id), ctx.contract.chatPath(caller.username)];
   const acceptsLargeBody = target.kind === 'balancer' && (ctx.cluster.entry?.maxBodyBytes ?? 0) >= 2 * LARGE_PADDING_BYTES;
-  const long = (bytes: number) => (to: Destination) => longResponse(to, bearer, path, bytes);
+  const long = (bytes: number) => (to: Destination) => longResponseRequest(to, bearer, path, bytes);
   return [
     compressed(root),
     compressed(long(PADDING_BYTES)),

@@ -11,7 +11,7 @@ import type { Members } from './members.js';
 import { meaningOf } from './ways.js';
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (docs/internals/aisbf D4). */
-export interface Disabled {
+export interface DisabledProvider {
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
   /** The evidence from MySQL and Redis, as sentences for the report. */
   readonly facts: readonly string[];
@@ -37,7 +37,7 @@ export function whyDisabled(
   chat: HttpRequest,
   { code, detail }: ChatMeaning,
   responses: Pick<Responses, 'get'>,
-): Disabled {
+): DisabledProvider {
   const { provider = '' } = chat.factors;
   // A user's provider appears in `providers` as `user/<name>/<id>`, so only a global provider matches here.
   const isGlobal = chat.chat?.providers?.includes(provider) === true;
@@ -70,7 +70,7 @@ export function whyDisabled(
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';
 
 /** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
-export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<Disabled | undefined> {
+export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
   const { provider } = chat.factors;
   const meaning = yield* meaningOf(chat);
   if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;

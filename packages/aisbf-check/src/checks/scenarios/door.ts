@@ -9,7 +9,7 @@ import { asIdentity, emptyChat, tokenProbe } from '../probes/http.js';
  * Whether a node rejects an identity before it calls any provider: because of its token, or with a 5xx when the user's tier is broken.
  * The probe is an empty chat or a token probe, so it costs no completion.
  */
-export function* isRefusedThere(ctx: CheckContext, to: Destination, identity: Identity): Judging<boolean> {
+export function* isIdentityRejected(ctx: CheckContext, to: Destination, identity: Identity): Judging<boolean> {
   if (to.kind !== 'node') return false;
   const isUser = identity.kind === 'user';
   if (isUser && identity.username === undefined) return false;

@@ -8,7 +8,7 @@ import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js'
 import { shared } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest } from '../probes/http.js';
 import { balancerChats } from './application-roots.js';
-import { requestsToMeetAll } from './balancer-roots.js';
+import { requestsToReachAllNodes } from './balancer-roots.js';
 import { sendRoots } from './root-request.js';
 import { type BalancedRequest, originsOf, rootTraffic } from './root-traffic.js';
 
@@ -26,7 +26,7 @@ const MIN_REQUESTS_PER_TOKEN = 4;
  * the source address differ. They use the declared tokens, because brute-force protection would count made-up tokens as guesses.
  */
 export const freshClientRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
-  const length = requestsToMeetAll(probedNodes(ctx.cluster).length);
+  const length = requestsToReachAllNodes(probedNodes(ctx.cluster).length);
   const callers = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)].slice(0, Math.floor(length / MIN_REQUESTS_PER_TOKEN));
   return Array.from({ length }, (_, nth): HttpRequest => {
     const name = `client-${nth + 1}`;
@@ -53,7 +53,7 @@ const fromClientAddress = (request: HttpRequest, address: string, nth: number): 
 /** Builds empty chats for a balancer whose root is closed. All use a valid token, so that they do not count as guesses. */
 const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
   balancerChats(ctx)
-    .slice(0, requestsToMeetAll(probedNodes(ctx.cluster).length))
+    .slice(0, requestsToReachAllNodes(probedNodes(ctx.cluster).length))
     .map(({ inTurn: _, ...request }, nth) => ({
       ...fromClientAddress(request, addressOf(`client-${nth + 1}`), nth),
       key: `${request.key} from another address`,

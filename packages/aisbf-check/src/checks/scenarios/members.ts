@@ -6,7 +6,7 @@ import type { CheckContext } from '../core/check.js';
 import { end, type Judging } from '../core/judging.js';
 import { completingRoutes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
-import { ownCandidates } from '../probes/chat.js';
+import { directProvidersOf } from '../probes/chat.js';
 import { endpointOf } from './endpoint.js';
 
 /** The providers that a chat may reach, including the one that an autoselect calls to choose a model. */
@@ -57,7 +57,7 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
  * test case if the listings cannot be read.
  */
 export function* membersOf(ctx: CheckContext, to: Destination, model: ModelRef, identity: Identity): Judging<Members> {
-  const direct = ownCandidates(model, identity);
+  const direct = directProvidersOf(model, identity);
   if (direct !== undefined)
     return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
   if (model.kind === 'rotation')

@@ -4,7 +4,7 @@ import { end, type Judging, observe } from '../core/judging.js';
 import { withoutResponse } from '../core/without-response.js';
 
 /** Sends a command to Redis and returns its response. Ends the test case if Redis does not respond. */
-export function* toldByRedis(request: RedisRequest): Judging<RedisResponse> {
+export function* queryRedis(request: RedisRequest): Judging<RedisResponse> {
   const { outcome } = yield* observe(request);
   const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) end(noResponse);

@@ -16,7 +16,7 @@ const MAX_CALLS = 16;
 const CALL_INTERVAL_MS = 200;
 
 /** Returns the maximum number of completions that {@link repeatCalls} spends. */
-export const mostCalls = (ctx: CheckContext): number => (mayRepeat(ctx) ? MAX_CALLS : 0);
+export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeat(ctx) ? MAX_CALLS : 0);
 
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';

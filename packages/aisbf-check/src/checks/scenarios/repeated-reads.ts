@@ -33,7 +33,7 @@ const [MIN_IDLE_MS, MAX_IDLE_MS] = [500, 10_000];
 export const mayRepeat = (ctx: CheckContext): boolean => allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
 
 /** Returns the maximum number of repeated reads for one component that is compared with `others` other components. */
-export const mostRepeats = (ctx: CheckContext, others: number): number => (mayRepeat(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
+export const maxRepeatedReads = (ctx: CheckContext, others: number): number => (mayRepeat(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
 
 const isRepeatable = ({ request: { effect, bearer, jar, health, bodyBytes: padded }, http }: Exchange): boolean =>
   effect === 'read' &&

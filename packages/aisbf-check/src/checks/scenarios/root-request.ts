@@ -7,7 +7,7 @@ import { judgeJson } from '../core/judge-json.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { type Answered, answered } from '../core/responses.js';
 import { fail } from '../core/results.js';
-import { turnedAway } from '../core/without-response.js';
+import { rateLimitResult } from '../core/without-response.js';
 
 /** A request with a predictable response (`GET /` or an empty chat), together with its outcome. */
 export interface RootRequest extends Exchange {
@@ -17,7 +17,7 @@ export interface RootRequest extends Exchange {
 
 /** Judges the response to an empty chat. The node itself must reject it, which it always does with the same message. */
 function judgeEmptyChat(request: HttpRequest, { http, view, reading }: Answered): ProbeResult | undefined {
-  const limited = turnedAway(request, view);
+  const limited = rateLimitResult(request, view);
   if (limited !== undefined) return limited;
   if (http.status < 500 && http.incomplete !== true && !reading.isFromGateway) return undefined;
   const reason = `${request.path} returned ${http.status}, which is not how a node responds to an empty chat`;
@@ -43,4 +43,4 @@ export const sendRoots = (ctx: CheckContext, requests: readonly HttpRequest[]): 
   together(requests.map((request) => send(ctx, request)));
 
 /** Whether the outcome is evidence about the target. A request that was skipped, or that failed on this machine, is not. */
-export const cameToSomething = ({ http, verdict }: RootRequest): boolean => http !== undefined || verdict?.status === 'fail';
+export const isEvidenceOfTarget = ({ http, verdict }: RootRequest): boolean => http !== undefined || verdict?.status === 'fail';

@@ -5,8 +5,8 @@ import { shared } from '../core/shared.js';
 import { withoutSending } from '../core/without-sending.js';
 import { balancerChats, directChat, isRootClosed } from './application-roots.js';
 import { balancerRoots, directRoots } from './balancer-roots.js';
-import { cameToSomething, type RootRequest, sendRoots } from './root-request.js';
-import { type Origin, originOf, type Prints, printsOf, uniqueNodes } from './who-responded.js';
+import { isEvidenceOfTarget, type RootRequest, sendRoots } from './root-request.js';
+import { fingerprintsOf, type Origin, originOf, type ResponseFingerprints, uniqueNodes } from './who-responded.js';
 
 /** A request through the balancer, with the evidence of which node served it. */
 export type BalancedRequest = RootRequest & Origin;
@@ -27,7 +27,7 @@ export interface RootTraffic {
    */
   readonly maybeNodes: ReadonlySet<string>;
   /** The fingerprints of the nodes' responses. */
-  readonly prints: Prints;
+  readonly prints: ResponseFingerprints;
   /** The balancer's response if it does not expose the root. The other fields then describe empty chats, or are empty if no identity may chat. */
   readonly closedRoot?: RootRequest;
 }
@@ -54,11 +54,13 @@ function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedReque
 }
 
 /** Adds to each request which node served it, and drops the requests that are no evidence about the balancer. */
-export const originsOf = (prints: Prints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
-  sent.filter(cameToSomething).map((one) => ({ ...one, ...(one.http === undefined ? { isForeign: false } : originOf(prints, one.http)) }));
+export const originsOf = (prints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
+  sent
+    .filter(isEvidenceOfTarget)
+    .map((one) => ({ ...one, ...(one.http === undefined ? { isForeign: false } : originOf(prints, one.http)) }));
 
-const fingerprintsFrom = (direct: RootTraffic['direct']): Prints =>
-  printsOf(new Map([...direct].map(([node, requests]) => [node, requests.flatMap(({ http }) => http ?? [])])));
+const fingerprintsFrom = (direct: RootTraffic['direct']): ResponseFingerprints =>
+  fingerprintsOf(new Map([...direct].map(([node, requests]) => [node, requests.flatMap(({ http }) => http ?? [])])));
 
 /** Collects the traffic with empty chats instead of `GET /`. The direct failure rate of the nodes still comes from their root requests. */
 function* chatTraffic(ctx: CheckContext, nodes: readonly string[], roots: RootTraffic['direct']): Judging<RootTraffic> {
@@ -86,7 +88,7 @@ export const rootTraffic = shared(
     if (closedRoot !== undefined) {
       const chats = yield* chatTraffic(ctx, nodes, direct);
       // Fall back to the root requests if the chats could not be sent. Records of earlier versions have no such chats.
-      if (chats.sent.length === 0 || chats.sent.some(cameToSomething)) return { ...chats, closedRoot };
+      if (chats.sent.length === 0 || chats.sent.some(isEvidenceOfTarget)) return { ...chats, closedRoot };
     }
     return { sent, balanced, direct, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
   },

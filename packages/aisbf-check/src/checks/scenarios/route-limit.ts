@@ -10,7 +10,7 @@ import { type DeclarationName, noneDeclared } from '../core/declare.js';
 import { type Judging, observe } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
-import { secondLook } from '../probes/second-look.js';
+import { confirmationRequest } from '../probes/second-look.js';
 import { chatCases, chatCost, withSharedReads } from './chat-cells.js';
 import type { ChatKind } from './chat-result.js';
 import { type RouteChat, routeChat } from './route-chat.js';
@@ -42,7 +42,7 @@ export interface RouteLimit {
   /** Compares a chat that otherwise passed with the limit. */
   judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
   /** Whether the response must be confirmed by a second chat. By default it never is. */
-  doubts?(observation: Observation, limit: number): boolean;
+  needsConfirmation?(observation: Observation, limit: number): boolean;
 }
 
 export interface LimitedResponse {
@@ -59,11 +59,11 @@ const meaningIn = (observation: Observation): ChatMeaning | undefined => {
 
 /** Repeats the chat if its response needs confirmation. Returns the repetition if it completed. */
 function* confirmResponse(
-  { doubts }: RouteLimit,
+  { needsConfirmation: doubts }: RouteLimit,
   { question: request, observation }: NonNullable<RouteChat['sent']>,
   maximum: number,
 ): Judging<Observation | undefined> {
-  const next = doubts?.(observation, maximum) === true ? secondLook(request) : undefined;
+  const next = doubts?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
   if (next === undefined) return undefined;
   const second = yield* observe(next);
   return meaningIn(second)?.code === 'completed' ? second : undefined;

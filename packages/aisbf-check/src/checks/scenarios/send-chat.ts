@@ -8,17 +8,17 @@ import { attempt, end, type Judging, observe, observeAll, together } from '../co
 import { identityOf, probedNodes } from '../core/nodes.js';
 import { needMissing, undeclared } from '../core/results.js';
 import { shared } from '../core/shared.js';
-import { placeOf } from '../core/sole-callers.js';
+import { soleCallerKey } from '../core/sole-callers.js';
 import { chatRequest, modelName, routesByModel } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { controlsFor } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
-import { isRefusedThere } from './door.js';
+import { isIdentityRejected } from './door.js';
 import type { Chat } from './identity-chat.js';
 import { type Members, membersOf } from './members.js';
 import { untilItsTurn } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
-import { type OnWay, type Tried, tryWays } from './ways.js';
+import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './ways.js';
 
 /** Returns the chat that this node gets anyway. With a small budget only one identity calls each route there, and it may be another one. */
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
@@ -29,7 +29,7 @@ function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
     ({ identities, expect }) =>
       identities.includes(chat.identity.id) && isStream(expect.streaming) === isStream(chat.stream) && expect.prompt === chat.routePrompt,
   );
-  const caller = identityOf(cluster, soleCallers.get(placeOf(node, route?.id ?? '')) ?? '');
+  const caller = identityOf(cluster, soleCallers.get(soleCallerKey(node, route?.id ?? '')) ?? '');
   return caller === undefined ? chat : { ...chat, identity: caller };
 }
 
@@ -49,18 +49,18 @@ export function groupOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): 
 }
 
 /** Returns a result if the release has no endpoint for this chat, otherwise undefined. */
-export function impossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
+export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
   return undeclared('user', `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`);
 }
 
 /** Returns a function that builds the chat for an endpoint. If `providers` is unknown, the runner sends the chats of its group one at a time. */
 const requestBuilder =
-  (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): OnWay =>
+  (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
   (to, way) =>
     chatRequest(ctx, { to, ...chat, providers, way, ...(providers === undefined ? { sentinel: groupOf(chat) } : {}) });
 
-export const NO_WAY = needMissing('a way', 'the contract has no endpoint for it');
+export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');
 
 const isDirect = ({ model }: Chat): boolean => model.kind === 'provider' || model.kind === 'user-provider';
 
@@ -79,9 +79,9 @@ function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
 function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<ChatTarget | undefined> {
   const buildRequest = requestBuilder(ctx, chat, undefined);
   const { model } = chat;
-  const send = (node: string) => tryWays(toNode(node), targetsOf(ctx, chat), buildRequest);
+  const send = (node: string) => tryChatTargets(toNode(node), targetsOf(ctx, chat), buildRequest);
   const previous = yield* untilItsTurn(ctx, { model, group: groupOf(chat), send }, to.kind === 'node' ? to.id : undefined);
-  return previous?.meaning?.code === 'completed' ? previous.way : undefined;
+  return previous?.meaning?.code === 'completed' ? previous.target : undefined;
 }
 
 /** Sends the direct control chats that a chat needs, and returns the providers that it can reach. */
@@ -97,13 +97,13 @@ function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judg
   if (members.kind === 'ended' && members.verdict.code === 'no-answer') end(members.verdict);
   const providers = members.kind === 'value' ? yield* sendControls(ctx, { to, chat }, members.value) : undefined;
   // A caller that the node rejects reaches no provider, whatever the listings say.
-  if (yield* isRefusedThere(ctx, to, chat.identity)) return [];
+  if (yield* isIdentityRejected(ctx, to, chat.identity)) return [];
   return providers;
 }
 
 /** A chat that is safe to send. */
-export interface Prepared {
-  readonly on: OnWay;
+export interface PreparedChat {
+  readonly buildRequest: ChatRequestBuilder;
   /** The targets to try, most likely first. */
   readonly ways: readonly ChatTarget[];
 }
@@ -113,32 +113,32 @@ export interface Prepared {
  * stream first needs direct control chats to its providers on the same node, or the runner does not send it. If the providers are unknown,
  * one node goes first ({@link untilItsTurn}). Ends the test case if the chat cannot or must not be sent.
  */
-export const prepareChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<Prepared> {
+export const prepareChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
-  const reason = impossible(ctx, chat);
+  const reason = whyChatIsImpossible(ctx, chat);
   if (reason !== undefined) end(reason);
   const providers = yield* providersReached(ctx, sending);
   const proven = providers === undefined && to.kind === 'node' ? yield* waitForTurn(ctx, sending) : undefined;
   const ways = targetsOf(ctx, chat);
   const on = requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers);
-  return { on, ways: proven === undefined ? ways : [proven, ...ways.filter((way) => way !== proven)] };
+  return { buildRequest: on, ways: proven === undefined ? ways : [proven, ...ways.filter((way) => way !== proven)] };
 });
 
 /** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
-export const tried = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<Tried> {
-  const { on, ways } = yield* prepareChat(ctx, sending);
-  return (yield* tryWays(sending.to, ways, on)) ?? end(NO_WAY);
+export const tryChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
+  const { buildRequest, ways } = yield* prepareChat(ctx, sending);
+  return (yield* tryChatTargets(sending.to, ways, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
 });
 
 const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
-  together(probedNodes(ctx.cluster).map(({ id }) => attempt(tried(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
+  together(probedNodes(ctx.cluster).map(({ id }) => attempt(tryChat(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
 
 /** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
 const provenTarget = shared(chatName, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
   const ways = targetsOf(ctx, chat);
   if (ways.length < 2) return undefined;
   const sent = (yield* sendToEveryNode(ctx, chat)).flatMap((one) => (one.kind === 'value' ? [one.value] : []));
-  return ways.find((way) => sent.some((one) => one.way === way && one.meaning?.code === 'completed'));
+  return ways.find((way) => sent.some((one) => one.target === way && one.meaning?.code === 'completed'));
 });
 
 /**
@@ -146,11 +146,11 @@ const provenTarget = shared(chatName, function* (ctx, chat: Chat): Judging<ChatT
  * to work. Ends the test case if the chat cannot or must not be sent (see {@link prepareChat}).
  */
 export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judging<HttpRequest> {
-  const sent = yield* tried(ctx, { to, chat });
+  const sent = yield* tryChat(ctx, { to, chat });
   // If the most likely target works here, no other node needs to confirm it.
-  const isProven = sent.way === targetsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
+  const isProven = sent.target === targetsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
   const way = to.kind === 'node' && !isProven ? yield* provenTarget(ctx, chat) : undefined;
-  const request = way === undefined || way === sent.way ? undefined : (yield* prepareChat(ctx, { to, chat })).on(to, way);
+  const request = way === undefined || way === sent.target ? undefined : (yield* prepareChat(ctx, { to, chat })).buildRequest(to, way);
   if (request === undefined) return sent.question;
   yield* observe(request);
   return request;
@@ -163,7 +163,7 @@ export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judgi
 function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging<readonly string[] | undefined> {
   const nodes = yield* together(
     probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly string[] | 'refused' | 'unknown'> {
-      if (yield* isRefusedThere(ctx, toNode(id), chat.identity)) return 'refused';
+      if (yield* isIdentityRejected(ctx, toNode(id), chat.identity)) return 'refused';
       const members = yield* attempt(membersOf(ctx, toNode(id), chat.model, chat.identity));
       return members.kind === 'value' ? yield* sendControls(ctx, { to: toNode(id), chat }, members.value) : 'unknown';
     }),
@@ -175,7 +175,7 @@ function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging
 
 /** Sends a chat to every node and then through the balancer. That makes the results comparable, and avoids a provider that has just failed. */
 export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<HttpRequest> {
-  const reason = impossible(ctx, chat);
+  const reason = whyChatIsImpossible(ctx, chat);
   if (reason !== undefined) end(reason);
   yield* sendToEveryNode(ctx, chat);
   const to: Destination = { kind: 'balancer' };
@@ -183,6 +183,6 @@ export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<Htt
   if (providers === undefined) yield* waitForTurn(ctx, { to, chat });
   const proven = yield* provenTarget(ctx, chat);
   const ways = proven === undefined ? targetsOf(ctx, chat) : [proven];
-  const sent = yield* tryWays(to, ways, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
-  return sent?.question ?? end(NO_WAY);
+  const sent = yield* tryChatTargets(to, ways, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
+  return sent?.question ?? end(NO_CHAT_ENDPOINT);
 }

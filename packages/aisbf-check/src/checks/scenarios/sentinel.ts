@@ -6,7 +6,7 @@ import { probedNodes } from '../core/nodes.js';
 import { notEvaluated } from '../core/results.js';
 import { modelName } from '../probes/chat.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
-import type { Tried } from './ways.js';
+import type { ChatAttempt } from './ways.js';
 
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
@@ -20,7 +20,7 @@ function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
 }
 
 /** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
-function* needsNextSentinel({ question: request, meaning }: Tried): Judging<boolean> {
+function* needsNextSentinel({ question: request, meaning }: ChatAttempt): Judging<boolean> {
   if (meaning === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
   const { code, reachedProvider } = meaning;
   return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || code === 'garbage';
@@ -38,12 +38,12 @@ function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] |
 }
 
 /** A chat whose providers are unknown. */
-export interface Unknown {
+export interface UnknownProvidersChat {
   readonly model: ModelRef;
   /** The name shared by all chats that reach the same providers. */
   readonly group: string;
   /** Sends the chat to a node. Returns undefined if there is no endpoint for it. */
-  send(node: string): Judging<Tried | undefined>;
+  send(node: string): Judging<ChatAttempt | undefined>;
 }
 
 /** Ends the test case if a provider went into cooldown since the first request. That reveals a failed member even if the response was 200. */
@@ -65,9 +65,9 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
  * @param node undefined for the balancer, which comes after all nodes
  * @returns the last chat that was sent to a sentinel, if any
  */
-export function* untilItsTurn(ctx: CheckContext, chat: Unknown, node?: string): Judging<Tried | undefined> {
+export function* untilItsTurn(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
   yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
-  let last: Tried | undefined;
+  let last: ChatAttempt | undefined;
   for (const sentinel of nodesInTurn(ctx, chat.model)) {
     if (sentinel === node) return last;
     const sent = yield* chat.send(sentinel);

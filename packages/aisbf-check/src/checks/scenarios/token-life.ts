@@ -1,6 +1,6 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
-import type { Change, ConvergenceRequest, HttpRequest, Sight, Step } from '../../model/probe-request.js';
+import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, Step } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
 import { probedNodes, writableUsers } from '../core/nodes.js';
@@ -9,19 +9,19 @@ import { shared } from '../core/shared.js';
 import { convergenceRequest } from '../probes/convergence.js';
 import { tokenProbe, toNode } from '../probes/http.js';
 import { type TokenRow, tokenRow } from '../probes/token-row.js';
-import { windowMs } from './convergence.js';
+import { convergenceWindowMs } from './convergence.js';
 import { isDeactivated } from './token-owner.js';
 
 /** A node rejects a user token on a global path either way, but its message shows whether it knows the token. */
-const TOKEN_KNOWN: Sight = { kind: 'refusal', refusal: 'user-token-on-global-path' };
-const TOKEN_UNKNOWN: Sight = { kind: 'refusal', refusal: 'unknown-token' };
+const TOKEN_KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
+const TOKEN_UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
 
 /** The changes that are made to the token, in order. */
 export const changeNames = ['added', 'switched-off', 'switched-on', 'deleted'] as const;
 export type ChangeName = (typeof changeNames)[number];
 
 const statementFor = (row: TokenRow, name: ChangeName): Step =>
-  ({ added: row.putIn, 'switched-off': row.switched(0), 'switched-on': row.switched(1), deleted: row.takenOut })[name];
+  ({ added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove })[name];
 
 /** Builds the token probe for one change. Each change has a separate key, because the responses differ. */
 function probe(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
@@ -34,7 +34,7 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   return {
     name,
     make: statementFor(row, name),
-    withinMs: windowMs(ctx),
+    withinMs: convergenceWindowMs(ctx),
     watchers: probedNodes(ctx.cluster).map(({ id }) => ({
       node: id,
       ask: probe(ctx, id, row, name),
@@ -50,9 +50,9 @@ function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: rea
   return convergenceRequest({
     title: `the life of a token of ${identity.username ?? ''}, watched by every node`,
     effect: 'mutates',
-    setup: [row.leftoversRemoved],
+    setup: [row.deleteLeftovers],
     changes: names.map((name) => changeOf(ctx, row, name)),
-    teardown: [row.takenOut],
+    teardown: [row.remove],
   });
 }
 

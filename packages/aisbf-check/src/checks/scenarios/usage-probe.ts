@@ -3,7 +3,7 @@ import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { allowed } from '../core/nodes.js';
 import { bracketRequest } from '../probes/bracket.js';
-import { chatRequest, ownCandidates } from '../probes/chat.js';
+import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { countOf } from './canary-row.js';
 import { completionRoute, usageCount } from './usage-rows.js';
@@ -21,7 +21,7 @@ export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', wit
   const route = allowed(ctx, 'spends') ? completionRoute(ctx) : undefined;
   if (route === undefined) return undefined;
   const { identity, model } = route;
-  const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: ownCandidates(model, identity), nth });
+  const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
   if (chat === undefined) return undefined;
   const count = usageCount(route, node);
   const bracket = bracketRequest({

@@ -8,7 +8,7 @@ const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-un
 const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
 
 /** Whether a response shows that this identity must use another path or model name. No provider was called in that case. */
-export const isWrongWay = ({ code, refusal }: ChatMeaning): boolean =>
+export const isWrongTarget = ({ code, refusal }: ChatMeaning): boolean =>
   UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
 /** Sends a chat and returns the meaning of its response, or undefined if there is no response. */
@@ -18,11 +18,11 @@ export function* meaningOf(request: HttpRequest): Judging<ChatMeaning | undefine
 }
 
 /** Builds a chat for one target, which is a pair of path and model name. */
-export type OnWay = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
+export type ChatRequestBuilder = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
 
 /** A chat that was sent to one target, and the meaning of its response. */
-export interface Tried {
-  readonly way: ChatTarget;
+export interface ChatAttempt {
+  readonly target: ChatTarget;
   readonly question: HttpRequest;
   readonly meaning: ChatMeaning | undefined;
 }
@@ -31,13 +31,17 @@ export interface Tried {
  * AISBF offers a model under different paths and names, depending on the caller's role. This tries those targets in order and returns the
  * first attempt that is not rejected as a wrong target, or the first attempt if all are. Returns undefined if there is no target.
  */
-export function* tryWays(to: Destination, targets: readonly ChatTarget[], buildRequest: OnWay): Judging<Tried | undefined> {
-  let firstRejected: Tried | undefined;
+export function* tryChatTargets(
+  to: Destination,
+  targets: readonly ChatTarget[],
+  buildRequest: ChatRequestBuilder,
+): Judging<ChatAttempt | undefined> {
+  let firstRejected: ChatAttempt | undefined;
   for (const way of targets) {
     const request = buildRequest(to, way);
     if (request === undefined) continue;
-    const tried: Tried = { way, question: request, meaning: yield* meaningOf(request) };
-    if (tried.meaning === undefined || !isWrongWay(tried.meaning)) return tried;
+    const tried: ChatAttempt = { target: way, question: request, meaning: yield* meaningOf(request) };
+    if (tried.meaning === undefined || !isWrongTarget(tried.meaning)) return tried;
     firstRejected ??= tried;
   }
   return firstRejected;

@@ -11,11 +11,11 @@ export interface Origin {
 }
 
 /** The fingerprints of the nodes' responses to the same request. */
-export interface Prints {
+export interface ResponseFingerprints {
   /** Maps a fingerprint to the nodes that always return it. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
   /** Whether every node has a stable fingerprint. */
-  readonly areAll: boolean;
+  readonly coversAllNodes: boolean;
 }
 
 /** Hashes the status and body of a response. Headers are ignored, because they vary between responses. */
@@ -25,7 +25,7 @@ const fingerprintOf = (http: HttpResponse): string => {
 };
 
 /** Groups nodes by fingerprint, given each node's responses to the same request. Nodes whose responses vary are omitted. */
-export function printsOf(responses: ReadonlyMap<string, readonly HttpResponse[]>): Prints {
+export function fingerprintsOf(responses: ReadonlyMap<string, readonly HttpResponse[]>): ResponseFingerprints {
   const nodes = new Map<string, string[]>();
   let stableNodes = 0;
   for (const [node, nodeResponses] of responses) {
@@ -36,17 +36,17 @@ export function printsOf(responses: ReadonlyMap<string, readonly HttpResponse[]>
     if (alike === undefined) nodes.set(fingerprint, [node]);
     else alike.push(node);
   }
-  return { nodes, areAll: stableNodes === responses.size };
+  return { nodes, coversAllNodes: stableNodes === responses.size };
 }
 
 /** Returns the nodes whose response differs from that of every other node. */
-export const uniqueNodes = ({ nodes }: Prints): ReadonlySet<string> =>
+export const uniqueNodes = ({ nodes }: ResponseFingerprints): ReadonlySet<string> =>
   new Set([...nodes.values()].flatMap((alike) => (alike.length === 1 ? alike : [])));
 
 /** Determines which node served a response that came through the balancer. */
-export function originOf({ nodes, areAll }: Prints, http: HttpResponse): Origin {
+export function originOf({ nodes, coversAllNodes }: ResponseFingerprints, http: HttpResponse): Origin {
   const [only, another] = nodes.get(fingerprintOf(http)) ?? [];
-  const isForeign = areAll && only === undefined;
+  const isForeign = coversAllNodes && only === undefined;
   if (http.servedBy !== undefined) {
     const { node } = http.servedBy;
     return node === undefined ? { isForeign } : { served: { node, by: 'header' }, isForeign };

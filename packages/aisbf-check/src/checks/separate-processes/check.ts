@@ -6,7 +6,7 @@ import { afterAll, type Judging, type Responses } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { fail, notApplicable, notEvaluated, pass, unknown } from '../core/results.js';
 import type { SeparateProcessesKind, Separation } from './kind.js';
-import { evidenceOf, mostRequests, separations } from './separations.js';
+import { evidenceOf, maxRequestsPerNode, separations } from './separations.js';
 
 const CHECK = 'separate-processes';
 
@@ -103,6 +103,6 @@ export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   // Each test case needs the requests to all nodes.
   sharesCost: () => CHECK,
-  worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length * mostRequests(ctx), completions: 0 }),
+  worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length * maxRequestsPerNode(ctx), completions: 0 }),
   judge: ({ node = '' }, ctx) => judgeNode(ctx, node),
 });

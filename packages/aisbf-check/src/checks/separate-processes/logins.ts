@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, type Responses, together } from '../core/judging.js';
 import { answered } from '../core/responses.js';
-import { failedLogin } from '../probes/dashboard.js';
+import { failedLoginRequest } from '../probes/dashboard.js';
 import type { Separation } from './kind.js';
 
 // Proves which nodes are one process when reading cannot. Each process counts failed logins by name and locks a name at a threshold. Every node
@@ -27,7 +27,7 @@ const MAX_GROUPS = 3;
 const loginName = (ctx: CheckContext, owner: string): string => `aisbf-check-${digest([ctx.seed, owner, 'login'], 10)}`;
 
 const logins = (ctx: CheckContext, node: string, name: string, from: number, to: number): readonly HttpRequest[] =>
-  Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => failedLogin(ctx, node, name, String(from + index)));
+  Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => failedLoginRequest(ctx, node, name, String(from + index)));
 
 /** Builds the logins numbered `from` to `to` under the name that all nodes share. */
 const sharedLogins = (ctx: CheckContext, node: string, from: number, to: number): readonly HttpRequest[] =>
@@ -39,7 +39,7 @@ const ownLogins = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
 
 /** Builds a login on `target` under the name that was locked on `owner`. */
 const crossedLogin = (ctx: CheckContext, target: string, owner: string): HttpRequest =>
-  failedLogin(ctx, target, loginName(ctx, owner), `of ${owner}`);
+  failedLoginRequest(ctx, target, loginName(ctx, owner), `of ${owner}`);
 
 interface Reply {
   readonly meaning: 'refused' | 'locked' | 'unseen';
@@ -119,4 +119,4 @@ export function loginEvidence(ctx: CheckContext, responses: Responses, node: str
 }
 
 /** Returns the maximum number of logins for one node: the shared name until it locks, the node's own name, and 1 for each group. */
-export const mostLogins = (ctx: CheckContext): number => 2 * loginCountsOf(ctx).threshold + 1 + MAX_GROUPS;
+export const maxLoginsPerNode = (ctx: CheckContext): number => 2 * loginCountsOf(ctx).threshold + 1 + MAX_GROUPS;

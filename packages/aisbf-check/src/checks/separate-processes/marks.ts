@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { ownAddress } from '../../contracts/dashboard.js';
+import { loginRedirectUrl } from '../../contracts/dashboard.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { declaresSeveralWorkers } from '../core/choices.js';
@@ -10,7 +10,7 @@ import { nodesSharingProcesses } from './overlap.js';
 import { CONNECTIONS, distinctOrders, orderRequests, readOrders } from './workers.js';
 
 /** The fingerprint of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
-export type Mark =
+export type ProcessMark =
   /** The node did not list its methods: it did not respond, or (`hidden`) it responded differently from AISBF. */
   | { readonly kind: 'unseen'; readonly hidden: boolean }
   /** The order changes from one connection to the next. `leadsTo` names the other nodes that show the same orders. */
@@ -31,7 +31,7 @@ export const markRequests = (ctx: CheckContext, node: string): readonly HttpRequ
 
 function* addressOf(request: HttpRequest): Judging<URL | undefined> {
   const response = yield* attempt(answered(request));
-  return response.kind === 'ended' ? undefined : ownAddress(response.value.view, response.value.http.headers['location']);
+  return response.kind === 'ended' ? undefined : loginRedirectUrl(response.value.view, response.value.http.headers['location']);
 }
 
 /** Returns the distinct orders of each node. Workers are usually set for the whole cluster, so if one node has several, all get more connections. */
@@ -44,7 +44,7 @@ function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging
 }
 
 /** Reads the marks of all nodes. If two nodes list the same order, the addresses that the nodes report for themselves are compared too. */
-export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, Mark>> {
+export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, ProcessMark>> {
   const firstOrders = yield* together(nodes.map((node) => readOrders(ctx, node, CONNECTIONS.first)));
   const listingNodes = nodes.filter((_, index) => firstOrders[index]?.every(({ methods }) => methods !== undefined));
   const orders = yield* readOrdersByNode(ctx, listingNodes);
@@ -60,7 +60,7 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
     signaturesByHost.set(address?.host, (signaturesByHost.get(address?.host) ?? new Set<string>()).add(signatureOf(node)));
   }
 
-  const markOf = (node: string, index: number): Mark => {
+  const markOf = (node: string, index: number): ProcessMark => {
     const processes = orders.get(node)?.length;
     if (processes === undefined) return { kind: 'unseen', hidden: firstOrders[index]?.every(({ responded }) => responded) === true };
     const address = addresses.get(node);

@@ -5,11 +5,11 @@ import type { Judging, Responses } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { shared } from '../core/shared.js';
 import type { Separation } from './kind.js';
-import { loginEvidence, mostLogins, proveByLogins } from './logins.js';
-import { type Mark, markRequests, readMarks } from './marks.js';
+import { loginEvidence, maxLoginsPerNode, proveByLogins } from './logins.js';
+import { markRequests, type ProcessMark, readMarks } from './marks.js';
 
 /** Returns what a node's mark shows by itself. The mark is the random order in which a process lists HTTP methods. */
-function separationFromMark(mark: Mark | undefined): Separation {
+function separationFromMark(mark: ProcessMark | undefined): Separation {
   if (mark === undefined || mark.kind === 'unseen') return { kind: 'unseen' };
   if (mark.kind === 'alone') return { kind: 'separate', by: 'mark' };
   if (mark.kind === 'several') return { ...mark, origins: [] };
@@ -18,7 +18,7 @@ function separationFromMark(mark: Mark | undefined): Separation {
 }
 
 /** Each worker counts failed logins separately, so the count proves nothing at an address with several workers. */
-const canCountLogins = (ctx: CheckContext, node: string, mark: Mark | undefined): boolean =>
+const canCountLogins = (ctx: CheckContext, node: string, mark: ProcessMark | undefined): boolean =>
   !declaresSeveralWorkers(ctx.cluster, node) && !(mark !== undefined && 'processes' in mark && mark.processes > 1);
 
 /** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
@@ -57,4 +57,5 @@ export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string
 ];
 
 /** Returns the maximum number of requests to one node. */
-export const mostRequests = (ctx: CheckContext): number => markRequests(ctx, '').length + (allowed(ctx, 'mutates') ? mostLogins(ctx) : 0);
+export const maxRequestsPerNode = (ctx: CheckContext): number =>
+  markRequests(ctx, '').length + (allowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);

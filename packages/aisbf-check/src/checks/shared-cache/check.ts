@@ -4,11 +4,11 @@ import { chats } from '../core/cost-parts.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { judgeBothEnds } from './faulty-end.js';
+import { judgeReadAndWriter } from './faulty-end.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';
-import { writtenBy } from './write.js';
+import { judgeCacheWrite } from './write.js';
 import { MAX_WRITERS, writersOf } from './writers.js';
 
 const CHECK = 'shared-cache';
@@ -58,6 +58,8 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   *judge({ node = '', part }, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
-    return part === 'read' ? yield* judgeBothEnds(ctx, node) : yield* judgeLifetime(ctx, node, (yield* writtenBy(ctx, node)).verdict);
+    return part === 'read'
+      ? yield* judgeReadAndWriter(ctx, node)
+      : yield* judgeLifetime(ctx, node, (yield* judgeCacheWrite(ctx, node)).verdict);
   },
 });

@@ -56,7 +56,7 @@ const findFaultyNode = shared(
 );
 
 /** Judges whether a node reads from the shared cache. A miss may be caused by the reader or the writer, and the other pairs show which. */
-export function* judgeBothEnds(ctx: CheckContext, node: string): Judging<Result> {
+export function* judgeReadAndWriter(ctx: CheckContext, node: string): Judging<Result> {
   const result = yield* readBy(ctx, node);
   return isMiss(result) ? withData(result, (yield* findFaultyNode(ctx, undefined)) ?? {}) : result;
 }

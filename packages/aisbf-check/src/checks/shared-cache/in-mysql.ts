@@ -3,11 +3,11 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, notApplicable } from '../core/results.js';
 import type { SharedCacheKind } from './kind.js';
-import { isInRedis, writtenBy } from './write.js';
+import { isInRedis, judgeCacheWrite } from './write.js';
 
 /** Judges a node when the response cache is declared to be in MySQL: its chat must leave no entry in Redis. MySQL is not read, so it never passes. */
 export function* judgeCacheInMysql(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
-  const written = yield* writtenBy(ctx, node);
+  const written = yield* judgeCacheWrite(ctx, node);
   const { verdict } = written;
   const { code, evidence, data } = verdict;
   if (isInRedis(written))

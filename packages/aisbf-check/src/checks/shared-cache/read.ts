@@ -7,18 +7,18 @@ import { fail, isUndeclared, needMissing, notApplicable, notEvaluated, pass, unk
 import { shared } from '../core/shared.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { endpointFor } from '../scenarios/cache-endpoint.js';
-import { ABSENT, ttlOf } from '../scenarios/cached-chat.js';
+import { cacheKeyEndpoint } from '../scenarios/cache-endpoint.js';
+import { TTL_KEY_MISSING, ttlOf } from '../scenarios/cached-chat.js';
 import { chatResult, completionOf } from '../scenarios/chat-result.js';
 import type { SharedCacheKind } from './kind.js';
-import { type Attempted, type Written, writtenBy } from './write.js';
+import { type CacheWriteAttempt, type CacheWriteResult, judgeCacheWrite } from './write.js';
 
 /** Runs the write test on every node, and returns the results by node. */
 export const allWritten = shared(
   () => '',
-  function* (ctx, _: undefined): Judging<ReadonlyMap<string, Written>> {
-    const written = probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, Written]> {
-      return [id, yield* writtenBy(ctx, id)];
+  function* (ctx, _: undefined): Judging<ReadonlyMap<string, CacheWriteResult>> {
+    const written = probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, CacheWriteResult]> {
+      return [id, yield* judgeCacheWrite(ctx, id)];
     });
     return new Map(yield* together(written));
   },
@@ -35,16 +35,21 @@ function othersOf(ctx: CheckContext, node: string): readonly string[] {
 const ROUNDING_MS = 500;
 
 /** Whether the entry's TTL may have run out before the reader responded. */
-function* mayHaveExpired(entry: Attempted, read: HttpRequest): Judging<boolean> {
-  const ttl = ttlOf(entry) ?? ABSENT;
+function* mayHaveExpired(entry: CacheWriteAttempt, read: HttpRequest): Judging<boolean> {
+  const ttl = ttlOf(entry) ?? TTL_KEY_MISSING;
   const [seen, repeated] = [yield* observe(entry.bracket), yield* observe(read)];
   return ttl >= 0 && repeated.atMs + repeated.durationMs >= seen.atMs + 1000 * ttl - ROUNDING_MS;
 }
 
 /** Sends the writer's exact prompt through another node, and judges whether that node serves the writer's completion. */
-export function* judgeRepetition(ctx: CheckContext, node: string, writer: string, entry: Attempted): Judging<TestResult<SharedCacheKind>> {
+export function* judgeRepetition(
+  ctx: CheckContext,
+  node: string,
+  writer: string,
+  entry: CacheWriteAttempt,
+): Judging<TestResult<SharedCacheKind>> {
   const data = { writer };
-  const endpoint = yield* attempt(endpointFor(ctx, node, entry.writer));
+  const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, entry.writer));
   if (endpoint.kind === 'value' && endpoint.value.value !== entry.endpoint) {
     const reason = `${node} and ${writer} have different endpoints, so they share no entry of that provider`;
     return unknown('inconclusive', reason, endpoint.value.evidence, { ...data, because: 'endpoint-differs' });

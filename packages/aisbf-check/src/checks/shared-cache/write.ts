@@ -8,23 +8,31 @@ import { byName, shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { toNode } from '../probes/http.js';
 import { redisRequest } from '../probes/redis.js';
-import { type CachedModel, endpointFor, responseKey } from '../scenarios/cache-endpoint.js';
-import { ABSENT, type CachedChat, cachedChat, ENDLESS, elsewhereRequest, ttlOf, whyNoTtl } from '../scenarios/cached-chat.js';
+import { type CachedModel, cacheKeyEndpoint, responseKey } from '../scenarios/cache-endpoint.js';
+import {
+  anyPrefixScanRequest,
+  type CachedChat,
+  cachedChat,
+  TTL_KEY_MISSING,
+  TTL_NO_EXPIRY,
+  ttlOf,
+  whyNoTtl,
+} from '../scenarios/cached-chat.js';
 import { chatResult } from '../scenarios/chat-result.js';
-import { toldByRedis } from '../scenarios/redis.js';
+import { queryRedis } from '../scenarios/redis.js';
 import type { SharedCacheKind } from './kind.js';
 import { writersOf } from './writers.js';
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
-export interface Attempted extends CachedChat {
+export interface CacheWriteAttempt extends CachedChat {
   readonly writer: CachedModel;
   readonly endpoint: string;
   readonly key: string;
 }
 
-function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<Attempted> {
+function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
-  const { value: endpoint } = yield* endpointFor(ctx, node, writer);
+  const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
   const key = responseKey(ctx, redis, { to, ...writer }, endpoint);
   return { writer, endpoint, key, ...(yield* cachedChat(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
@@ -36,8 +44,13 @@ function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judgin
 }
 
 /** Tries the writers in order. Returns the first chat that completes, or else the last one sent. Ends the test case if none can be sent. */
-function* firstToComplete(ctx: CheckContext, redis: RedisTarget, node: string, writers: readonly CachedModel[]): Judging<Attempted> {
-  let last: Attempted | undefined;
+function* firstToComplete(
+  ctx: CheckContext,
+  redis: RedisTarget,
+  node: string,
+  writers: readonly CachedModel[],
+): Judging<CacheWriteAttempt> {
+  let last: CacheWriteAttempt | undefined;
   let reason: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
   for (const writer of writers) {
     const tried = yield* attempt(sendWriterChat(ctx, redis, node, writer));
@@ -53,7 +66,7 @@ function* firstToComplete(ctx: CheckContext, redis: RedisTarget, node: string, w
 
 function judgeTtl(redis: RedisTarget, node: string, ttl: number, evidence: readonly string[]): TestResult<SharedCacheKind> {
   const max = redis.maxTtlSeconds;
-  if (ttl === ENDLESS) return fail('ttl-missing', `the entry of a chat through ${node} never expires`, evidence, { max });
+  if (ttl === TTL_NO_EXPIRY) return fail('ttl-missing', `the entry of a chat through ${node} never expires`, evidence, { max });
   if (ttl > max)
     return fail('ttl-too-long', `the entry of a chat through ${node} lives ${ttl} s, more than ${max} s`, evidence, { ttl, max });
   return pass(`a chat through ${node} is cached under ${redis.responsePrefix} for ${ttl} s`, evidence, { ttl });
@@ -67,8 +80,8 @@ function* findUnderKnownPrefixes(ctx: CheckContext, redis: RedisTarget, key: str
   ];
   for (const prefix of new Set(knownPrefixes)) {
     if (prefix === redis.responsePrefix) continue;
-    const { ttl } = yield* toldByRedis(redisRequest({ name: 'ttl', key: prefix + key.slice(redis.responsePrefix.length) }));
-    if (ttl !== undefined && ttl !== ABSENT) return prefix;
+    const { ttl } = yield* queryRedis(redisRequest({ name: 'ttl', key: prefix + key.slice(redis.responsePrefix.length) }));
+    if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return prefix;
   }
   return undefined;
 }
@@ -78,17 +91,17 @@ function* judgeAbsent(
   ctx: CheckContext,
   redis: RedisTarget,
   node: string,
-  { bracket, chat, key }: Attempted,
+  { bracket, chat, key }: CacheWriteAttempt,
 ): Judging<TestResult<SharedCacheKind>> {
-  const scan = elsewhereRequest(key);
-  const { keys = [], truncated } = yield* toldByRedis(scan);
+  const scan = anyPrefixScanRequest(key);
+  const { keys = [], truncated } = yield* queryRedis(scan);
   const evidence = [bracket.key, chat.key, scan.key];
   const expectedPrefix = redis.responsePrefix;
   const keyUnderPrefix = keys.find((one) => one.startsWith(expectedPrefix));
   const ttlResponse =
-    keyUnderPrefix === undefined ? undefined : yield* attempt(toldByRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
+    keyUnderPrefix === undefined ? undefined : yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
   const ttl = ttlResponse?.kind === 'value' ? ttlResponse.value.ttl : undefined;
-  if (ttl !== undefined && ttl !== ABSENT) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
+  if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
   const elsewhere = keys.find((one) => !one.startsWith(expectedPrefix));
   if (elsewhere !== undefined) {
     const foundUnder = elsewhere.split('endpoint:')[0] ?? '';
@@ -110,7 +123,12 @@ function* judgeAbsent(
   return fail('key-nowhere', `a chat through ${node} left no entry in the declared Redis`, evidence, { expectedPrefix });
 }
 
-function* judgeEntry(ctx: CheckContext, redis: RedisTarget, node: string, attempted: Attempted): Judging<TestResult<SharedCacheKind>> {
+function* judgeEntry(
+  ctx: CheckContext,
+  redis: RedisTarget,
+  node: string,
+  attempted: CacheWriteAttempt,
+): Judging<TestResult<SharedCacheKind>> {
   const { bracket, chat, outcome } = attempted;
   const noResponse = withoutResponse(bracket, outcome);
   if (noResponse !== undefined) return noResponse;
@@ -124,18 +142,18 @@ function* judgeEntry(ctx: CheckContext, redis: RedisTarget, node: string, attemp
     });
   const ttl = ttlOf(attempted);
   if (ttl === undefined) return whyNoTtl(attempted);
-  return ttl === ABSENT ? yield* judgeAbsent(ctx, redis, node, attempted) : judgeTtl(redis, node, ttl, evidence);
+  return ttl === TTL_KEY_MISSING ? yield* judgeAbsent(ctx, redis, node, attempted) : judgeTtl(redis, node, ttl, evidence);
 }
 
 /** The result of the write test on one node. */
-export interface Written {
+export interface CacheWriteResult {
   readonly verdict: TestResult<SharedCacheKind>;
   /** The entry, which another node should serve. It is set only if the write test passed. */
-  readonly entry?: Attempted;
+  readonly entry?: CacheWriteAttempt;
 }
 
-/** A {@link Written} with the writers that were not tried. */
-interface FirstWrite extends Written {
+/** A {@link CacheWriteResult} with the writers that were not tried. */
+interface FirstWrite extends CacheWriteResult {
   readonly untried: readonly CachedModel[];
 }
 
@@ -156,9 +174,9 @@ function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedMode
 const firstWriteBy = shared(byName, (ctx, node: string) => tryWrite(ctx, node, writersOf(ctx)));
 
 /** The codes of a write that left an entry somewhere in the declared Redis. */
-const FOUND_IN_REDIS: readonly Written['verdict']['code'][] = ['ok', 'key-elsewhere', 'ttl-missing', 'ttl-too-long'];
+const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'key-elsewhere', 'ttl-missing', 'ttl-too-long'];
 
-export const isInRedis = ({ verdict }: Written): boolean => FOUND_IN_REDIS.includes(verdict.code);
+export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = shared(
   () => '',
@@ -171,7 +189,7 @@ const isFirstWriteOfAnyNodeInRedis = shared(
  * Sends a chat through a node, and judges the entry that it left in the declared Redis. A route can have `enable_response_cache: false`, so
  * if the first route leaves no entry on any node, the other routes decide.
  */
-export const writtenBy = shared(byName, function* (ctx, node: string): Judging<Written> {
+export const judgeCacheWrite = shared(byName, function* (ctx, node: string): Judging<CacheWriteResult> {
   const first = yield* firstWriteBy(ctx, node);
   if (first.verdict.code !== 'key-nowhere' || (yield* isFirstWriteOfAnyNodeInRedis(ctx, undefined))) return first;
   const others = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));

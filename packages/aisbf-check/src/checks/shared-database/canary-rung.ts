@@ -4,7 +4,7 @@ import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import { canaryRow, countOf, rowVanished } from '../scenarios/canary-row.js';
 import { isDeactivated } from '../scenarios/token-owner.js';
 import type { SharedDatabaseKind } from './kind.js';
@@ -13,7 +13,7 @@ import type { SharedDatabaseKind } from './kind.js';
  * Judges whether a node knows a canary row: a token that this run has just inserted into the declared database. Returns undefined if the
  * permission or the test user for that is missing.
  */
-export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
+export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const canary = yield* canaryRow(ctx, undefined);
   if (canary === undefined || canary.observation.outcome.kind === 'withheld') return undefined;
   const { bracket, observation } = canary;
@@ -27,7 +27,7 @@ export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult
   }
   const probe = bracket.stimuli.find(({ to }) => to.kind === 'node' && to.id === node);
   if (probe === undefined) return undefined;
-  const response = yield* attempt(admitted(probe));
+  const response = yield* attempt(sendUnlessRateLimited(probe));
   if (response.kind === 'ended') return response.verdict;
   const { http, reading } = response.value;
   const evidence = [probe.key, bracket.key];

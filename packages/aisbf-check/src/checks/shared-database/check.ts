@@ -11,12 +11,12 @@ import { mayInsert, missingForCanary } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { usageProbe } from '../scenarios/usage-probe.js';
 import { completionRoute } from '../scenarios/usage-rows.js';
-import { canaryRung } from './canary-rung.js';
+import { proveByCanaryRow } from './canary-rung.js';
 import type { SharedDatabaseKind } from './kind.js';
-import { knowsHeldToken } from './known-token.js';
-import { lateRow, mostLateSends } from './late-row.js';
+import { knowsActiveToken } from './known-token.js';
+import { maxLateRowRequests, proveByLateRow } from './late-row.js';
 import { judgeSchema } from './schema.js';
-import { usageRung } from './usage-rung.js';
+import { proveByUsageRow } from './usage-rung.js';
 import { judgeVisible } from './visible.js';
 
 const CHECK = 'shared-database';
@@ -56,20 +56,20 @@ const isDropped = ({ code, data }: TestResult): boolean =>
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
   if (isAuthenticationOff(ctx.cluster))
     return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
-  const known = yield* attempt(knowsHeldToken(ctx, node));
+  const known = yield* attempt(knowsActiveToken(ctx, node));
   const withKnown = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
     known.kind === 'value' ? withData(result, { knowsDeclaredToken: known.value.value }) : result;
-  const immediate = yield* canaryRung(ctx, node);
+  const immediate = yield* proveByCanaryRow(ctx, node);
   // A node that does not know an existing token either is on another database, and not on a lagging replica.
   const mayBeLate = immediate?.code === 'row-not-seen' && !(known.kind === 'value' && !known.value.value);
-  const canary = (mayBeLate ? yield* lateRow(ctx, node) : undefined) ?? immediate;
+  const canary = (mayBeLate ? yield* proveByLateRow(ctx, node) : undefined) ?? immediate;
   // A canary row that vanished proves nothing, and must not hide a failure of the read-only test.
   if (canary?.code === 'row-vanished' && known.kind === 'value') return failureByReading(known, node) ?? canary;
   if (canary !== undefined && canary.status !== 'unknown') return withKnown(canary);
   const readFailure = failureByReading(known, node);
   if (readFailure?.status === 'fail') return readFailure;
   const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
-  const usage = needsUsage ? yield* usageRung(ctx, node) : undefined;
+  const usage = needsUsage ? yield* proveByUsageRow(ctx, node) : undefined;
   // A database that has just dropped this run's write may have dropped the node's write as well.
   if (usage?.code === 'usage-not-written' && canary !== undefined && isDropped(canary)) return canary;
   // The weaker proof must not hide that the database denied the permission for the stronger one.
@@ -106,7 +106,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     const bracket = 4 + probedNodes(ctx.cluster).length;
     const usage = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
     return {
-      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * bracket + mostLateSends(ctx) : 0) + usage * 3,
+      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * bracket + maxLateRowRequests(ctx) : 0) + usage * 3,
       completions: usage,
     };
   },

@@ -8,12 +8,12 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { asIdentity, tokenProbe, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
-import { admitted } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/admitted.js';
 import { countOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 
 /** Builds the query that counts the active rows with an identity's token: 0 or 1. */
-export function heldRequest(ctx: CheckContext, identity: Identity): SqlRequest {
+export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRequest {
   const hasFlag = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
   return sqlRequest({
     title: `whether the database holds the token of ${identity.id} as active`,
@@ -29,7 +29,7 @@ const activeIdentity = shared(
   function* (ctx, _: undefined): Judging<Reading<Identity>> {
     const users = userIdentities(ctx.cluster);
     if (users.length === 0) end(undeclared('user', 'no user identity is declared, and only user tokens are stored in the database'));
-    const observations = yield* observeAll(users.map((identity) => heldRequest(ctx, identity)));
+    const observations = yield* observeAll(users.map((identity) => activeTokenRequest(ctx, identity)));
     for (const [index, { question: request, outcome }] of observations.entries()) {
       const result = withoutResponse(request, outcome);
       if (result?.code === 'store-unreachable' || result?.code === 'store-access') end(result);
@@ -41,10 +41,10 @@ const activeIdentity = shared(
 );
 
 /** Whether the node knows a token that is active in the declared database. A copy of the database has it too, so `true` proves nothing. */
-export function* knowsHeldToken(ctx: CheckContext, node: string): Judging<Reading<boolean>> {
+export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Reading<boolean>> {
   const active = yield* activeIdentity(ctx, undefined);
   const request = tokenProbe(ctx, toNode(node), asIdentity(active.value.id));
-  const { http, reading } = yield* admitted(request);
+  const { http, reading } = yield* sendUnlessRateLimited(request);
   const { refusal } = reading;
   const { status } = http;
   const evidence = [request.key, ...active.evidence];

@@ -2,22 +2,22 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { pass } from '../core/results.js';
-import { mostSends } from '../core/retries.js';
-import { notForHere, windowMs } from '../scenarios/convergence.js';
+import { maxPollsWithin } from '../core/retries.js';
+import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
 import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** If the check `revocation` may run, its token changes are reused, so that nothing more is sent. */
-const changesFor = (ctx: CheckContext): readonly ChangeName[] => (notForHere(ctx) === undefined ? changeNames : ['added']);
+const changesFor = (ctx: CheckContext): readonly ChangeName[] => (whyChangesAreForbidden(ctx) === undefined ? changeNames : ['added']);
 
 /** Returns the maximum number of requests that polling one node takes. */
-export const mostLateSends = (ctx: CheckContext): number => changesFor(ctx).length * mostSends(windowMs(ctx));
+export const maxLateRowRequests = (ctx: CheckContext): number => changesFor(ctx).length * maxPollsWithin(convergenceWindowMs(ctx));
 
 /**
  * Gives a second chance to a node that did not know a new row at once, because it may read from a replica. Returns a pass if the node knows
  * a new token within the declared time, otherwise undefined.
  */
-export function* lateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
+export function* proveByLateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const series = yield* watchedToken(ctx, changesFor(ctx));
   if (series === undefined) return undefined;
   const { outcome } = yield* observe(series);

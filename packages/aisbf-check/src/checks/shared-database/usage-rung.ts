@@ -8,7 +8,7 @@ import { risenBy, usageProbe } from '../scenarios/usage-probe.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** Judges whether a chat through a node writes its usage row to the declared database. Returns undefined if no user's chat may be sent. */
-export function* usageRung(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
+export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const probe = usageProbe(ctx, node);
   if (probe === undefined) return undefined;
   const { chat, bracket } = probe;

@@ -5,7 +5,7 @@ import { notEvaluated, spendsNotAllowed } from '../core/results.js';
 import { CONNECTIONS } from '../separate-processes/workers.js';
 import { judgeLimit } from './judge-limit.js';
 import type { SpreadLimitKind } from './kind.js';
-import { exhausting, spread } from './requests.js';
+import { exhaustingRequests, spreadRequests } from './requests.js';
 
 const CHECK = 'spread-limit';
 
@@ -25,8 +25,8 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   worstCase(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return { requests: 0, completions: 0 };
-    const followUps = Math.max(exhausting(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
-    return { requests: spread(ctx, rateLimit).length + followUps + CONNECTIONS.most, completions: 0 };
+    const followUps = Math.max(exhaustingRequests(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
+    return { requests: spreadRequests(ctx, rateLimit).length + followUps + CONNECTIONS.most, completions: 0 };
   },
   *judge(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;

@@ -5,10 +5,10 @@ import type { CheckContext } from '../core/check.js';
 import { end, type Judging, together } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 import { unknown } from '../core/results.js';
-import { turnedAway } from '../core/without-response.js';
+import { rateLimitResult } from '../core/without-response.js';
 
 /** A request that a node counted towards the rate limit, or rejected with 429. */
-export interface Counted {
+export interface CountedRequest {
   readonly key: string;
   readonly node: string;
   readonly isRejected: boolean;
@@ -25,13 +25,13 @@ function isServed(ctx: CheckContext, { identity: { username } }: RateLimit, { st
   return status === 200 && ctx.contract.endpoints.rotations.schema.safeParse(json).success;
 }
 
-function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judging<Counted> {
+function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judging<CountedRequest> {
   const { http, view, observation } = yield* answered(request);
   const { key, factors } = request;
   const { status, headers } = http;
   const node = factors.node ?? '';
   // A request that fails for another reason, such as authentication, is not counted.
-  if (turnedAway(request, view) === undefined && !isServed(ctx, limit, view))
+  if (rateLimitResult(request, view) === undefined && !isServed(ctx, limit, view))
     end(
       unknown('inconclusive', `${node} returned ${status}, which says nothing about a client's limit`, [key], {
         because: 'not-counted',
@@ -44,5 +44,5 @@ function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judgi
 }
 
 /** Sends the requests concurrently. Ends the test case if one of them is neither served nor rate-limited. */
-export const sendCounted = (ctx: CheckContext, limit: RateLimit, requests: readonly HttpRequest[]): Judging<readonly Counted[]> =>
+export const sendCounted = (ctx: CheckContext, limit: RateLimit, requests: readonly HttpRequest[]): Judging<readonly CountedRequest[]> =>
   together(requests.map((request) => send(ctx, limit, request)));

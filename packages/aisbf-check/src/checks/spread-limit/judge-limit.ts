@@ -4,9 +4,9 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, notApplicable, pass, unknown } from '../core/results.js';
 import { hasSeveralWorkers } from '../separate-processes/workers.js';
-import { type Counted, sendCounted } from './counted.js';
+import { type CountedRequest, sendCounted } from './counted.js';
 import type { SpreadLimitKind } from './kind.js';
-import { confirming, exhausting, spread } from './requests.js';
+import { confirmingRequests, exhaustingRequests, spreadRequests } from './requests.js';
 
 /** The tolerance for `Retry-After`, which is rounded up to whole seconds and may be 1 second higher still. */
 const ROUNDING_S = 2;
@@ -17,11 +17,11 @@ const MISMATCH_REASONS = {
   cluster: 'the limit is declared per node, but all nodes share one count',
 } as const;
 
-const rejectedOf = (requests: readonly Counted[]): readonly Counted[] => requests.filter(({ isRejected }) => isRejected);
+const rejectedOf = (requests: readonly CountedRequest[]): readonly CountedRequest[] => requests.filter(({ isRejected }) => isRejected);
 
-const nodesOf = (requests: readonly Counted[]): readonly string[] => [...new Set(requests.map(({ node }) => node))];
+const nodesOf = (requests: readonly CountedRequest[]): readonly string[] => [...new Set(requests.map(({ node }) => node))];
 
-const byNode = (requests: readonly Counted[]): SpreadLimitKind['data']['byNode'] =>
+const byNode = (requests: readonly CountedRequest[]): SpreadLimitKind['data']['byNode'] =>
   Object.fromEntries(
     nodesOf(requests).map((node) => {
       const nodeRequests = requests.filter((one) => one.node === node);
@@ -33,13 +33,13 @@ const byNode = (requests: readonly Counted[]): SpreadLimitKind['data']['byNode']
  * Whether another client used the identity within the current window. `Retry-After` shows when the oldest counted request expires, so a
  * value that is too low reveals a request from before this test.
  */
-function wasUsedBefore({ windowSeconds }: RateLimit, requests: readonly Counted[]): boolean {
+function wasUsedBefore({ windowSeconds }: RateLimit, requests: readonly CountedRequest[]): boolean {
   const began = Math.min(...requests.map(({ atMs }) => atMs));
   return rejectedOf(requests).some(({ retryAfter, doneMs }) => retryAfter < windowSeconds - (doneMs - began) / 1000 - ROUNDING_S);
 }
 
 /** Milliseconds from the first request to the last. */
-function spanOf(requests: readonly Counted[]): number {
+function spanOf(requests: readonly CountedRequest[]): number {
   const times = requests.map(({ atMs }) => atMs);
   return Math.max(...times) - Math.min(...times);
 }
@@ -50,9 +50,9 @@ function spanOf(requests: readonly Counted[]): number {
  */
 export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestResult<SpreadLimitKind>> {
   const { requests, windowSeconds, counted: declared } = limit;
-  const spreadPhase = yield* sendCounted(ctx, limit, spread(ctx, limit));
+  const spreadPhase = yield* sendCounted(ctx, limit, spreadRequests(ctx, limit));
   const rejectedInSpread = rejectedOf(spreadPhase);
-  const followUp = yield* sendCounted(ctx, limit, (rejectedInSpread.length > 0 ? confirming : exhausting)(ctx, limit));
+  const followUp = yield* sendCounted(ctx, limit, (rejectedInSpread.length > 0 ? confirmingRequests : exhaustingRequests)(ctx, limit));
   const rejectedInFollowUp = rejectedOf(followUp);
   const all = [...spreadPhase, ...followUp];
   const evidence = [...rejectedInSpread, ...all].slice(0, 20).map(({ key }) => key);

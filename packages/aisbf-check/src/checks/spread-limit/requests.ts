@@ -26,17 +26,17 @@ const requestRange = (ctx: CheckContext, limit: RateLimit, node: string, from: n
 const nodesOf = (ctx: CheckContext): readonly string[] => probedNodes(ctx.cluster).map(({ id }) => id);
 
 /** Builds one request more than the limit allows, spread over all nodes, so that no single node reaches the limit. */
-export const spread = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
+export const spreadRequests = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
   const nodes = nodesOf(ctx);
   return nodes.flatMap((node, nth) => requestRange(ctx, limit, node, 0, shareOf(limit.requests + 1, nodes.length, nth)));
 };
 
 /** Builds one more request for every node, to follow a rejection. If the count is shared, all nodes reject it. */
-export const confirming = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] =>
+export const confirmingRequests = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] =>
   nodesOf(ctx).map((node) => request(ctx, limit, node, 'once more'));
 
 /** Builds the requests that take the first node alone over the limit. They follow if nothing was rejected. */
-export const exhausting = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
+export const exhaustingRequests = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
   const nodes = nodesOf(ctx);
   const [first = ''] = nodes;
   return requestRange(ctx, limit, first, shareOf(limit.requests + 1, nodes.length, 0), limit.requests + 1);

@@ -1,5 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { toDeclare } from '../core/declare.js';
+import { declarationHint } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
 import { readsBeforeChat, withSharedReads } from '../scenarios/chat-cells.js';
@@ -22,7 +22,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return streamPairs(ctx).length === 0
-      ? `needs a route that streams, or a direct route to a provider; ${toDeclare('streaming')}`
+      ? `needs a route that streams, or a direct route to a provider; ${declarationHint('streaming')}`
       : undefined;
   },
   needs: () => [['spends']],

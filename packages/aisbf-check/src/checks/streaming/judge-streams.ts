@@ -15,12 +15,12 @@ import { toNode } from '../probes/http.js';
 import type { ChatData, ChatKind } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
 import { chatFactors, destinationOf, routeChat, type Subject, subjectOf } from '../scenarios/route-chat.js';
-import { tried } from '../scenarios/send-chat.js';
+import { tryChat } from '../scenarios/send-chat.js';
 import { whyNoStream } from '../scenarios/streamable.js';
 import { judgeTiming } from './judge-timing.js';
 import type { StreamingKind } from './kind.js';
 import { asStream, balancerStreams, nodeStreams, spreadsOn } from './streams.js';
-import type { Streamed } from './timing.js';
+import type { StreamTiming } from './timing.js';
 
 type Result = TestResult<StreamingKind>;
 
@@ -66,7 +66,7 @@ function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }:
 /** Returns the slowest completed non-streaming chat of a direct route. That chat must precede the stream anyway. */
 function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
   const nodes = nodesBehind(ctx, destinationOf(testCase));
-  const sent = yield* together(nodes.map((node) => attempt(tried(ctx, { to: toNode(node), chat }))));
+  const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
   const completed = sent.flatMap((one) => (one.kind === 'value' && one.value.meaning?.code === 'completed' ? one.value.question : []));
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
@@ -88,7 +88,7 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
 }
 
 /** Returns a result if the content of a stream is defective, regardless of its timing. */
-function defectOf({ question: request, http }: Streamed): Result | undefined {
+function defectOf({ question: request, http }: StreamTiming): Result | undefined {
   if (http.truncated) return unknown('inconclusive', 'the stream is too long to store', [request.key], { because: 'body-too-large' });
   const defects = streamDefects(http.body, request.chat?.mayEndEarly === true);
   return defects.length === 0

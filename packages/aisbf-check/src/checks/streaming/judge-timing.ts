@@ -10,12 +10,20 @@ import { subjectOf } from '../scenarios/route-chat.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
 import { asStream, balancerStreams, spreadsOn, steadySpreadsOn } from './streams.js';
-import { type Comparison, compareBalancer, compareNode, FLAT_MS, isSpread, longestOf, type Streamed } from './timing.js';
+import {
+  type Comparison,
+  compareBalancer,
+  compareNode,
+  isSpread,
+  longestSpreadMs,
+  MIN_UNBUFFERED_SPREAD_MS,
+  type StreamTiming,
+} from './timing.js';
 
-const compare = ({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): Comparison =>
+const compare = ({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison =>
   node === undefined ? compareBalancer(spreads, done) : compareNode(node, spreads, done);
 
-function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, done: readonly Streamed[]): Judging<Comparison> {
+function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, done: readonly StreamTiming[]): Judging<Comparison> {
   return compare(testCase, yield* spreadsOn(ctx, chat), done);
 }
 
@@ -26,8 +34,8 @@ const MAX_OTHERS = 2;
  * Returns the nodes to compare suspect streams with: for the balancer those that served them, for a node other nodes.
  * @param spreads for each node, the time between the first and the last chunk of its stream
  */
-function referenceNodes({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): readonly string[] {
-  const unbuffered = [...spreads].flatMap(([other, spread]) => (other !== node && spread >= FLAT_MS ? [other] : []));
+function referenceNodes({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): readonly string[] {
+  const unbuffered = [...spreads].flatMap(([other, spread]) => (other !== node && spread >= MIN_UNBUFFERED_SPREAD_MS ? [other] : []));
   if (node !== undefined) return unbuffered.slice(0, MAX_OTHERS);
   const served = new Set(done.map(({ http }) => http.servedBy?.node));
   return served.has(undefined) ? unbuffered : unbuffered.filter((other) => served.has(other));
@@ -43,7 +51,7 @@ function* confirmComparison(
   ctx: CheckContext,
   testCase: TestCase,
   chat: Chat,
-  done: readonly Streamed[],
+  done: readonly StreamTiming[],
 ): Judging<ConfirmedComparison | undefined> {
   const others = referenceNodes(testCase, yield* spreadsOn(ctx, chat), done);
   const steady = yield* steadySpreadsOn(ctx, chat, others);
@@ -75,13 +83,13 @@ export function* judgeTiming(
   ctx: CheckContext,
   testCase: TestCase,
   chat: Chat,
-  done: readonly Streamed[],
+  done: readonly StreamTiming[],
 ): Judging<TestResult<StreamingKind>> {
   const first = yield* comparisonOf(ctx, testCase, chat, done);
   const confirmed: ConfirmedComparison | undefined = first.isHeld ? yield* confirmComparison(ctx, testCase, chat, done) : first;
   const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? first;
   const evidence = [...done.map(({ question: request }) => request.key), ...notSent];
-  const spreadMs = longestOf(done);
+  const spreadMs = longestSpreadMs(done);
   const longest = done.find((one) => one.spreadMs === spreadMs);
   const { pieces = 0, firstMs = 0, maxGapMs = 0 } = longest ?? {};
   const servedNode = longest?.http.servedBy?.node;

@@ -11,8 +11,8 @@ import { toNode } from '../probes/http.js';
 import { type ChatKind, chatResult } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
 import type { Subject } from '../scenarios/route-chat.js';
-import { sendThroughBalancer, tried } from '../scenarios/send-chat.js';
-import { compareBalancer, FLAT_MS, longestOf, type Streamed, timesOf } from './timing.js';
+import { sendThroughBalancer, tryChat } from '../scenarios/send-chat.js';
+import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type StreamTiming, timesOf } from './timing.js';
 
 /** A stream whose chunks arrive all at once is sent up to this many times. A stall of this process causes that occasionally, a buffer always. */
 export const MAX_TRIES = 3;
@@ -22,7 +22,7 @@ export const asStream = ({ chat }: Subject): Chat => ({ ...chat, stream: true })
 
 /** The streams of one chat through one destination, each with a unique prompt. */
 export interface Streams {
-  readonly done: readonly Streamed[];
+  readonly done: readonly StreamTiming[];
   /** The result of the stream that did not complete. No further stream is judged after it. */
   readonly failed?: TestResult<ChatKind>;
 }
@@ -33,9 +33,9 @@ function* sendStreams(
   to: Destination,
   chat: Chat,
   first: HttpRequest,
-  needsAnother: (done: readonly Streamed[]) => boolean,
+  needsAnother: (done: readonly StreamTiming[]) => boolean,
 ): Judging<Streams> {
-  const done: Streamed[] = [];
+  const done: StreamTiming[] = [];
   const repeatedRequest = (nth: string) =>
     chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, mayEndEarly: first.chat?.mayEndEarly, nth });
   let request: HttpRequest | undefined = first;
@@ -66,8 +66,8 @@ export const nodeStreams = shared(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
     const to = toNode(node);
-    const { question: request } = yield* tried(ctx, { to, chat });
-    return yield* sendStreams(ctx, to, chat, request, (done) => longestOf(done) < FLAT_MS);
+    const { question: request } = yield* tryChat(ctx, { to, chat });
+    return yield* sendStreams(ctx, to, chat, request, (done) => longestSpreadMs(done) < MIN_UNBUFFERED_SPREAD_MS);
   },
 );
 
@@ -79,7 +79,7 @@ const spreads = shared(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMa
       const node = nodes[index];
       return node === undefined || stream.kind === 'ended' || stream.value.done.length === 0
         ? []
-        : [[node, longestOf(stream.value.done)] as const];
+        : [[node, longestSpreadMs(stream.value.done)] as const];
     }),
   );
 });
@@ -102,7 +102,7 @@ const steadySpread = shared(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<SteadySpread | undefined> {
     const to = toNode(node);
-    const { question: request } = yield* tried(ctx, { to, chat });
+    const { question: request } = yield* tryChat(ctx, { to, chat });
     const { done, failed } = yield* sendStreams(ctx, to, chat, request, () => true);
     const notSent = wasNotSent(failed) ? (failed?.evidence ?? []) : [];
     if (done.length === 0 || (done.length < MAX_TRIES && notSent.length === 0)) return undefined;

@@ -3,12 +3,12 @@ import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
 /** If all chunks of a stream arrive within this many milliseconds, the stream may have been buffered. */
-export const FLAT_MS = 50;
+export const MIN_UNBUFFERED_SPREAD_MS = 50;
 /** An unbuffered stream takes at least this share of the time that the same stream takes elsewhere. */
 const MIN_UNBUFFERED_RATIO = 0.2;
 
 /** The timing of a completed stream. `pieces` is the number of its chunks. */
-export interface Streamed {
+export interface StreamTiming {
   readonly question: HttpRequest;
   readonly http: HttpResponse;
   readonly pieces: number;
@@ -20,7 +20,7 @@ export interface Streamed {
   readonly maxGapMs: number;
 }
 
-export function timesOf(request: HttpRequest, http: HttpResponse): Streamed {
+export function timesOf(request: HttpRequest, http: HttpResponse): StreamTiming {
   const { arrivalsMs = [] } = http;
   const [firstMs = 0] = arrivalsMs;
   const gaps = arrivalsMs.map((moment, index) => moment - (arrivalsMs[index - 1] ?? moment));
@@ -29,10 +29,10 @@ export function timesOf(request: HttpRequest, http: HttpResponse): Streamed {
 }
 
 /** Returns the longest spread among the streams. */
-export const longestOf = (done: readonly Streamed[]): number => Math.max(0, ...done.map(({ spreadMs }) => spreadMs));
+export const longestSpreadMs = (done: readonly StreamTiming[]): number => Math.max(0, ...done.map(({ spreadMs }) => spreadMs));
 
 /** Whether the chunks arrived gradually. A buffer delivers them at once, and a stall of this process shows as one long gap. */
-export const isSpread = ({ spreadMs, maxGapMs }: Streamed): boolean => spreadMs >= FLAT_MS && maxGapMs <= spreadMs / 2;
+export const isSpread = ({ spreadMs, maxGapMs }: StreamTiming): boolean => spreadMs >= MIN_UNBUFFERED_SPREAD_MS && maxGapMs <= spreadMs / 2;
 
 /** The result of comparing streams with the same streams elsewhere. */
 export interface Comparison {
@@ -44,33 +44,38 @@ export interface Comparison {
 
 /** Returns the shortest unbuffered spread. It is the most reliable one, because a stall of this process only lengthens a spread. */
 function shortestOf(spreads: readonly number[]): number | undefined {
-  const unbuffered = spreads.filter((spread) => spread >= FLAT_MS);
+  const unbuffered = spreads.filter((spread) => spread >= MIN_UNBUFFERED_SPREAD_MS);
   return unbuffered.length === 0 ? undefined : Math.min(...unbuffered);
 }
 
 /** Returns the 2 shortest unbuffered spreads and the 2 longest spreads. Two are enough for any node, which ignores its own. */
 const ranked = oncePer((spreads: ReadonlyMap<string, number>) => {
   const ascending = [...spreads].sort(([, a], [, b]) => a - b);
-  return { overTime: ascending.filter(([, spread]) => spread >= FLAT_MS).slice(0, 2), longest: ascending.slice(-2).reverse() };
+  return {
+    overTime: ascending.filter(([, spread]) => spread >= MIN_UNBUFFERED_SPREAD_MS).slice(0, 2),
+    longest: ascending.slice(-2).reverse(),
+  };
 });
 
 /**
  * Compares the streams of one node with the same streams on the other nodes.
  * @param spreads the longest spread of each node
  */
-export function compareNode(node: string, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): Comparison {
+export function compareNode(node: string, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison {
   const { overTime, longest } = ranked(spreads);
   const shortest = overTime.find(([other]) => other !== node)?.[1];
   if (shortest === undefined) return { elsewhereMs: longest.find(([other]) => other !== node)?.[1], isHeld: false };
-  const spreadMs = longestOf(done);
-  return { elsewhereMs: shortest, isHeld: spreadMs < FLAT_MS && spreadMs < shortest * MIN_UNBUFFERED_RATIO };
+  const spreadMs = longestSpreadMs(done);
+  return { elsewhereMs: shortest, isHeld: spreadMs < MIN_UNBUFFERED_SPREAD_MS && spreadMs < shortest * MIN_UNBUFFERED_RATIO };
 }
 
 /** Compares streams through the balancer with direct ones. It ignores streams from a node that itself delivers all chunks at once. */
-export function compareBalancer(spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): Comparison {
+export function compareBalancer(spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison {
   const direct = [...spreads.values()];
   const isUnbuffered = (node: string | undefined): boolean =>
-    node === undefined ? direct.every((spread) => spread >= FLAT_MS) : (spreads.get(node) ?? 0) >= FLAT_MS;
+    node === undefined
+      ? direct.every((spread) => spread >= MIN_UNBUFFERED_SPREAD_MS)
+      : (spreads.get(node) ?? 0) >= MIN_UNBUFFERED_SPREAD_MS;
   const comparable = done.filter(({ http }) => isUnbuffered(http.servedBy?.node));
   const shortest = shortestOf(direct);
   if (shortest === undefined || comparable.length === 0) return { elsewhereMs: undefined, isHeld: false };

@@ -9,7 +9,7 @@ import { judgeCertificate } from './certificate.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
 import { judgeOffer } from './offer.js';
-import { fieldsOf, httpsNodes, httpsPlaces, placeOf } from './places.js';
+import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './places.js';
 
 const CHECK = 'tls';
 /** The `part` of the test cases that compare a node's TLS version with the other nodes. A neighbour's test case has its name as `part`. */
@@ -25,7 +25,7 @@ function offerCases({ cluster }: CheckContext): readonly TestCase[] {
 }
 
 function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
-  const to = placeOf(testCase);
+  const to = tlsDestinationOf(testCase);
   const request = tlsRequest(to);
   const { answer: response, observation } = yield* handshake(request);
   const serverLabel = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
@@ -40,9 +40,9 @@ export const tls: Check<TlsKind> = defineCheck({
   layer: 'network',
   severity: 'error',
   version: 1,
-  notApplicable: (ctx) => (httpsPlaces(ctx).length === 0 ? 'no https address is declared' : undefined),
+  notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
   needs: () => [[]],
-  cells: (ctx) => [...httpsPlaces(ctx).map((to) => ({ check: CHECK, ...fieldsOf(to) })), ...offerCases(ctx)],
+  cells: (ctx) => [...httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) })), ...offerCases(ctx)],
   sharesCost: (testCase) => (isOffer(testCase) ? OFFER : undefined),
   worstCase: (testCase, ctx) => ({ requests: isOffer(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
   judge: (testCase, ctx) => (isOffer(testCase) ? judgeOffer(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),

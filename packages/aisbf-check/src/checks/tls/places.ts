@@ -16,7 +16,7 @@ export const httpsNodes = oncePer((cluster: Cluster): readonly string[] =>
 );
 
 /** Returns every https destination of the cluster file: nodes, the balancer, and neighbours (other environments). */
-export const httpsPlaces = oncePer(({ cluster }: CheckContext): readonly Destination[] => [
+export const httpsDestinations = oncePer(({ cluster }: CheckContext): readonly Destination[] => [
   ...httpsNodes(cluster).map(toNode),
   ...(cluster.entry !== undefined && isHttps(cluster.entry) ? [{ kind: 'balancer' } as const] : []),
   ...cluster.neighbours
@@ -25,13 +25,13 @@ export const httpsPlaces = oncePer(({ cluster }: CheckContext): readonly Destina
 ]);
 
 /** Returns the fields that identify a destination in a test case. */
-export function fieldsOf(to: Destination): Partial<TestCase> {
+export function testCaseFieldsOf(to: Destination): Partial<TestCase> {
   if (to.kind === 'node') return { node: to.id };
   return to.kind === 'balancer' ? { entry: 'balancer' } : { part: to.name };
 }
 
-/** Returns the destination of a test case. It is the inverse of {@link fieldsOf}. */
-export function placeOf({ node, entry, part = '' }: TestCase): Destination {
+/** Returns the destination of a test case. It is the inverse of {@link testCaseFieldsOf}. */
+export function tlsDestinationOf({ node, entry, part = '' }: TestCase): Destination {
   if (node !== undefined) return toNode(node);
   return entry === 'balancer' ? { kind: 'balancer' } : { kind: 'neighbour', name: part };
 }

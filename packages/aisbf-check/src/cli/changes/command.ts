@@ -12,7 +12,7 @@ export function changesCommand(io: Io): Command {
     .option('--cluster <file>', 'cluster file that selects the runs (default: as in diagnose, if it exists)')
     .option('--json', 'print one JSON document on stdout instead of text')
     .action(async (before: string | undefined, after: string | undefined, options: ChangesOptions) => {
-      const { changes } = await import('./run.js');
-      await changes(before, after, options, io);
+      const { runChanges } = await import('./run.js');
+      await runChanges(before, after, options, io);
     });
 }

@@ -9,7 +9,7 @@ import { type Assessment, assessOnItsDay } from '../../run/assess.js';
 import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
 
 /** A folder of earlier run records, and the checks that evaluate them. */
-export interface Archive {
+export interface RunArchive {
   readonly folder: string;
   readonly cwd: string;
   readonly checks: readonly Check[];
@@ -21,11 +21,11 @@ const NOT_GREEN_CACHE_FILE = '.not-green';
 const cacheKeyOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
 
 /** Returns the earlier runs of the same cluster, newest first. */
-export const runsBefore = async ({ cluster, at }: RunStarted, { folder, cwd }: Archive): Promise<readonly StoredRun[]> =>
+export const runsBefore = async ({ cluster, at }: RunStarted, { folder, cwd }: RunArchive): Promise<readonly StoredRun[]> =>
   (await runsIn(folder, cwd)).filter((run) => isRunOf(cluster, run) && run.start.at < at && !isExport(run.start));
 
 /** Evaluates a stored run. Returns undefined if its record is corrupted or the run has not ended. */
-export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: Archive): Promise<Assessment | undefined> {
+export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: RunArchive): Promise<Assessment | undefined> {
   try {
     const record = await readRecord(resolve(cwd, path));
     return record.ended === undefined ? undefined : assessOnItsDay(record, checks, { recordPath: path });
@@ -40,7 +40,7 @@ export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: Archi
  *
  * @param limit the maximum number of records to evaluate; runs in the cache file do not count
  */
-export async function lastGreenBefore(started: RunStarted, archive: Archive, limit: number): Promise<Assessment | undefined> {
+export async function lastGreenBefore(started: RunStarted, archive: RunArchive, limit: number): Promise<Assessment | undefined> {
   const covers = (run: Narrowed): boolean => ['', scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
   // The first line of a merged record is that of its first part, so its shard and vantage point do not show what it covers.
   const mayCover = ({ shard: _, vantage: __, ...start }: RunStarted): boolean => covers(start);

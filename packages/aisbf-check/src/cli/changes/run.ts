@@ -9,7 +9,7 @@ import { readNamedRecord } from '../inputs/named-record.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { type ChangesDocument, type ComparedRun, changesText } from './changes-text.js';
-import { type Archive, judgeStoredRun, lastGreenBefore, runsBefore } from './last-green.js';
+import { judgeStoredRun, lastGreenBefore, type RunArchive, runsBefore } from './last-green.js';
 import { isExport, isRunOf, runsIn } from './stored-runs.js';
 
 export interface ChangesOptions {
@@ -23,7 +23,7 @@ const MAX_RUNS_BETWEEN = 20;
 
 const startOf = ({ view }: Assessment) => view.record.started;
 
-async function assessNamedRun(path: string, { cwd, checks }: Archive): Promise<Assessment> {
+async function assessNamedRun(path: string, { cwd, checks }: RunArchive): Promise<Assessment> {
   const record = await readNamedRecord(path, cwd);
   if (isExport(record.started))
     throw new UsageError(`Failed to compare ${path}: an export has placeholders for names and values. Please name the record itself.`);
@@ -31,7 +31,7 @@ async function assessNamedRun(path: string, { cwd, checks }: Archive): Promise<A
 }
 
 /** Returns the newest run of the whole cluster. A filtered run is used only if there is no other. */
-async function findNewestRun(cluster: ClusterPlaces | undefined, archive: Archive): Promise<Assessment> {
+async function findNewestRun(cluster: ClusterPlaces | undefined, archive: RunArchive): Promise<Assessment> {
   const runs = (await runsIn(archive.folder, archive.cwd)).filter(
     (run) => !isExport(run.start) && (cluster === undefined || isRunOf(cluster, run)),
   );
@@ -46,7 +46,7 @@ async function findNewestRun(cluster: ClusterPlaces | undefined, archive: Archiv
   );
 }
 
-async function findLastGreenRun(after: Assessment, archive: Archive): Promise<Assessment> {
+async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise<Assessment> {
   const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
   if (green !== undefined) return green;
   throw new UsageError(
@@ -54,7 +54,7 @@ async function findLastGreenRun(after: Assessment, archive: Archive): Promise<As
   );
 }
 
-async function statesBetween(before: Assessment, after: Assessment, archive: Archive): Promise<readonly ClusterState[]> {
+async function statesBetween(before: Assessment, after: Assessment, archive: RunArchive): Promise<readonly ClusterState[]> {
   const runs = (await runsBefore(startOf(after), archive)).filter(
     ({ start }) => start.at > startOf(before).at && start.vantage === startOf(after).vantage,
   );
@@ -70,7 +70,7 @@ async function statesBetween(before: Assessment, after: Assessment, archive: Arc
 const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.record, at: startOf(run).at, exitCode: run.document.exitCode });
 
 /** Prints what changed in a cluster between two runs. A change is not a failure, so the command exits 0. */
-export async function changes(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
+export async function runChanges(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
   const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
   const namedBefore = first === undefined ? undefined : await assessNamedRun(first, archive);
   const cluster = namedBefore === undefined ? await clusterHere(io, options.cluster) : startOf(namedBefore).cluster;

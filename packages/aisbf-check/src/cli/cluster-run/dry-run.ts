@@ -5,10 +5,10 @@ import { caseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { declaredContract } from '../../probe/detect-contract.js';
-import { MAX_REPEATED, planRun } from '../../probe/plan.js';
+import { MAX_REPEATED_REQUESTS, planRun } from '../../probe/plan.js';
 import type { ShardOf } from '../../probe/shard.js';
 import { usualCostOfPlan } from '../../probe/usual-cost.js';
-import { costOf, TOKENS_OF_ONE } from '../../record/tokens-of.js';
+import { costOf, RESERVED_TOKENS_PER_CHAT } from '../../record/tokens-of.js';
 import type { PlanDocument } from '../../report/plan-document.js';
 import { renderPlan } from '../../report/plan-text.js';
 import { proxyDocument } from '../../report/proxy-text.js';
@@ -39,7 +39,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     ...(plan.costs[index] ?? { requests: 0, completions: 0 }),
     usual: usual.costs[index] ?? { requests: 0, completions: 0 },
   }));
-  const tokens = plan.worstCase.completions * TOKENS_OF_ONE;
+  const tokens = plan.worstCase.completions * RESERVED_TOKENS_PER_CHAT;
   const cost = costOf(tokens, cluster.budget ?? {});
   const proxy = proxyDocument(cluster);
   return {
@@ -57,7 +57,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       ...omitUndefined({ cost }),
     },
     usual: usual.total,
-    repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED : 0 },
+    repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED_REQUESTS : 0 },
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),
     ...omitUndefined({ proxy }),

@@ -6,13 +6,13 @@ import type { ReportFormat } from '../../report/registry.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
-import { demandShard } from '../options/shard-option.js';
+import { assertValidShard } from '../options/shard-option.js';
 import { defaultTimeoutMs } from '../options/timeout.js';
 import { writeJobSummary } from '../output/job-summary.js';
 import { annotationsIn, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
 import { shortPath } from '../output/short-path.js';
-import { checkOutputs, print, sendReports, writeFiles, writtenWords } from '../output/write-outputs.js';
+import { checkOutputs, describeWrittenFiles, printReports, sendReports, writeFiles } from '../output/write-outputs.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { addressLines } from './address-lines.js';
@@ -117,7 +117,7 @@ export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 /** Returns a line such as `140 tests, JUnit report in reports/junit.xml`. */
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
   const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
-  return [plural(tests, 'test'), writtenWords(outputs, io.cwd)].filter((words) => words !== '').join(', ');
+  return [plural(tests, 'test'), describeWrittenFiles(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 
 /** Runs `diagnose` or `gate`: probes the cluster, evaluates the responses once, and writes every report. */
@@ -138,7 +138,7 @@ export async function runCommand(
   const subject = await withReference(declared, options, io);
   const { cluster, checks } = subject;
   const selected = select(checks, cluster, options);
-  demandShard(cluster, selected, options);
+  assertValidShard(cluster, selected, options);
   const all = options.all ?? false;
   if (options.plan) {
     const { printPlan } = await import('./dry-run.js');
@@ -155,9 +155,9 @@ export async function runCommand(
     await writeAllureResults(outputs.allure, result, selected.checks);
   }
   if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
-  else if (outputs.allure !== undefined) io.stderr.write(`${writtenWords(outputs, io.cwd)}\n`);
+  else if (outputs.allure !== undefined) io.stderr.write(`${describeWrittenFiles(outputs, io.cwd)}\n`);
   await writeJobSummary(outputs, result, io);
-  await print(outputs, result, all, io);
+  await printReports(outputs, result, all, io);
   if (!printsJson(outputs)) for (const line of await addressLines(result.document.findings, cluster, io)) io.stderr.write(`${line}\n`);
   await putReports(outputs, result, { all, sections }, io);
   await sendReports(outputs, result, io);

@@ -7,7 +7,7 @@ import type { Contract } from '../../contracts/contract.js';
 import { contractFor } from '../../contracts/registry.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { declaredContract } from '../../probe/detect-contract.js';
-import { leavesCases } from '../../probe/plan.js';
+import { selectsAnyCase } from '../../probe/plan.js';
 import type { Narrowed } from '../../record/scope-of-run.js';
 import { type RunChecksOptions, selectionOf } from '../../run/run-checks.js';
 import { selectedSpecs } from '../../specs/select-specs.js';
@@ -58,7 +58,7 @@ export function possibleContracts(cluster: Cluster): readonly Contract[] {
 /** Returns true if the selection leaves at least one test case. It sends no request. */
 function leavesTestCases(cluster: Cluster, selected: Selected): boolean {
   const selection = selectionOf(selected);
-  return possibleContracts(cluster).some((contract) => leavesCases(selected.checks, { cluster, contract, seed: '' }, selection));
+  return possibleContracts(cluster).some((contract) => selectsAnyCase(selected.checks, { cluster, contract, seed: '' }, selection));
 }
 
 const describeFilters = (options: SelectionOptions): string =>

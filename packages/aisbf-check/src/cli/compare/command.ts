@@ -10,7 +10,7 @@ export function compareCommand(io: Io): Command {
     .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
     .option('--json', 'print one JSON document on stdout instead of text')
     .action(async (before: string, after: string, options: { readonly cluster?: string; readonly json?: true }) => {
-      const { compare } = await import('./run.js');
-      await compare([before, after], options, io);
+      const { runCompare } = await import('./run.js');
+      await runCompare([before, after], options, io);
     });
 }

@@ -7,7 +7,7 @@ import { compareRuns } from './compare-runs.js';
 import { comparisonText } from './comparison-text.js';
 
 /** Prints what changed between two runs. Exits 1 if the later run has a new finding that is not waived. */
-export async function compare(
+export async function runCompare(
   [before, after]: readonly [string, string],
   { cluster, json }: { readonly cluster?: string; readonly json?: true },
   io: Io,

@@ -1,6 +1,6 @@
 import { Argument, Command } from 'commander';
 import type { Io } from '../process/io.js';
-import { SCRIPTS, SHELLS, type Shell } from './scripts.js';
+import { COMPLETION_SCRIPTS, SHELLS, type Shell } from './scripts.js';
 
 /** Defines `completion SHELL`, which prints a shell completion script. */
 export function completionCommand(io: Io): Command {
@@ -8,7 +8,7 @@ export function completionCommand(io: Io): Command {
     .description('print a script that makes a shell complete commands, check ids and the names in the cluster file')
     .addArgument(new Argument('<shell>', 'which shell').choices(SHELLS))
     .action((shell: Shell) => {
-      io.stdout.write(SCRIPTS[shell]);
+      io.stdout.write(COMPLETION_SCRIPTS[shell]);
       io.end(0);
     });
 }

@@ -25,4 +25,4 @@ complete -c aisbf-check -a '(aisbf-check complete -- (commandline -opc)[2..-1] (
 `;
 
 /** The completion script of each shell. Each one calls `aisbf-check complete` for its candidates, so it never becomes outdated. */
-export const SCRIPTS: Readonly<Record<Shell, string>> = { bash: BASH, zsh: ZSH, fish: FISH };
+export const COMPLETION_SCRIPTS: Readonly<Record<Shell, string>> = { bash: BASH, zsh: ZSH, fish: FISH };

@@ -75,7 +75,7 @@ const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => 
 };
 
 /** Checks that an AISBF node responds at the address and accepts the token. Returns an error message if not, otherwise undefined. */
-export async function closedDoor(node: Node, releases: readonly Release[]): Promise<string | undefined> {
+export async function findAccessProblem(node: Node, releases: readonly Release[]): Promise<string | undefined> {
   const errorMessage = ([why, please]: Advice): string => `Failed to verify ${node.url}: ${why}. Please ${please}.`;
   try {
     const reply = await responseOf(node, { as: 'global', path: '/health' });

@@ -7,7 +7,7 @@ import { plural } from '../../report/words.js';
 import { wrap } from '../../report/wrap.js';
 
 /** The result of `contract verify`, which compares the behaviours of one node with those of known AISBF releases. */
-export interface Verified {
+export interface VerifyResult {
   readonly url: string;
   readonly releases: readonly Release[];
   /** All releases, the best match first. */
@@ -25,7 +25,7 @@ const namesOf = (matches: readonly Likeness[]): string => joinWithAnd(matches.ma
 /** Longer lists of behaviours are cut or only counted. */
 const MAX_LISTED_BEHAVIOURS = 6;
 
-function headline({ url, order: [best], like }: Verified): string {
+function headline({ url, order: [best], like }: VerifyResult): string {
   if (best === undefined || best.of === 0) return `${url} matches no known release: it showed nothing to compare`;
   if (like.length === 0)
     return `${url} behaves like no release that is known: the nearest is AISBF ${best.name}, with ${best.same} of ${plural(best.of, 'behaviour')}`;
@@ -34,7 +34,7 @@ function headline({ url, order: [best], like }: Verified): string {
 }
 
 /** Names the behaviours that would distinguish equally good matches, or those that distinguish the best match from the next one. */
-function distinctionNotes({ releases, order, like, sights: observations }: Verified): readonly string[] {
+function distinctionNotes({ releases, order, like, sights: observations }: VerifyResult): readonly string[] {
   const [best] = like;
   if (best === undefined) return [];
   const titles = (ids: readonly string[]): string => {
@@ -51,7 +51,7 @@ function distinctionNotes({ releases, order, like, sights: observations }: Verif
   return [`distinguished from ${namesOf(runnersUp)} by: ${titles(next.departures.map(({ id }) => id))}`];
 }
 
-function hints({ releases, like, sights: observations }: Verified): readonly string[] {
+function hints({ releases, like, sights: observations }: VerifyResult): readonly string[] {
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
   if (like.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
@@ -98,7 +98,7 @@ const differenceLines = (style: Style, name: string, { title, citation, expected
 
 /** Renders the result of `contract verify` for a terminal. */
 export function verifyReport(
-  result: Verified,
+  result: VerifyResult,
   { color, width = 120 }: { readonly color: boolean; readonly width: number | undefined },
 ): string {
   const style = styleOf(color);

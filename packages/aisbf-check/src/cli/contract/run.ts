@@ -4,9 +4,9 @@ import { Redactor } from '../../record/redact.js';
 import { movingLine } from '../../report/progress.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { type Io, reportStyle } from '../process/io.js';
-import { closedDoor } from './precondition.js';
-import { type Verified, verifyReport } from './report.js';
-import { nodeOf, type VerifyOptions } from './target-node.js';
+import { findAccessProblem } from './precondition.js';
+import { type VerifyResult, verifyReport } from './report.js';
+import { targetNodeOf, type VerifyOptions } from './target-node.js';
 
 /** A node matches a release only if more than this share of the compared behaviours are equal. */
 const MIN_MATCH_RATIO = 0.5;
@@ -25,7 +25,7 @@ function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]):
   return observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user') ? 2 : 0;
 }
 
-function documentOf({ url, order, like, sights }: Verified, exitCode: number, problem: string | null): object {
+function documentOf({ url, order, like, sights }: VerifyResult, exitCode: number, problem: string | null): object {
   const [best] = order;
   return {
     version: 1,
@@ -62,13 +62,13 @@ async function probeBehaviours(node: Node, releases: readonly Release[], io: Io)
 
 /** Sends a node every probe that has no side effects, and prints which AISBF release it behaves like. */
 export async function verifyContract(options: VerifyOptions, io: Io): Promise<void> {
-  const node = await nodeOf(options, io.env);
+  const node = await targetNodeOf(options, io.env);
   try {
     const releases = knownReleases();
-    const problem = await closedDoor(node, releases);
+    const problem = await findAccessProblem(node, releases);
     const sights = problem === undefined ? await probeBehaviours(node, releases, io) : [];
     const order = problem === undefined ? likest(releases, sights) : [];
-    const result: Verified = { url: node.url, releases, order, like: bestMatches(order), sights };
+    const result: VerifyResult = { url: node.url, releases, order, like: bestMatches(order), sights };
     const exitCode = exitCodeOf(order[0], sights);
     if (problem !== undefined) io.stderr.write(`${problem}\n`);
     if (options.json) io.stdout.write(`${JSON.stringify(documentOf(result, exitCode, problem ?? null), null, 2)}\n`);

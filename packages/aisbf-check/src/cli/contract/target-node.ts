@@ -78,7 +78,7 @@ function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, pro
  * Builds the node that `contract verify` probes from the command line options.
  * @throws {UsageError} if an option is invalid
  */
-export async function nodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, env: Io['env']): Promise<Node> {
+export async function targetNodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, env: Io['env']): Promise<Node> {
   const address = parseNodeUrl(url);
   if ((userToken === undefined) !== (username === undefined)) {
     throw new UsageError('Failed to send requests as a user: --user-token and --username go together. Please give both, or neither.');

@@ -12,7 +12,7 @@ export function doctorCommand(io: Io): Command {
     .addOption(proxyOption())
     .option('--json', 'print the results as JSON on stdout')
     .action(async (_file: unknown, options: DoctorOptions) => {
-      const { doctor } = await import('./run.js');
-      await doctor(options, io);
+      const { runDoctor } = await import('./run.js');
+      await runDoctor(options, io);
     });
 }

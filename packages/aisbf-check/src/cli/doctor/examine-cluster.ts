@@ -4,7 +4,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { TestResult } from '../../model/test-result.js';
 import { runChecks } from '../../run/run-checks.js';
 import type { Complaint } from './complaint.js';
-import { nameComplaints, resolveAll, sameNodeComplaints } from './host-names.js';
+import { nameComplaints, resolveHostNames, sameNodeComplaints } from './host-names.js';
 import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
@@ -67,7 +67,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   const readOnly: Cluster = { ...cluster, allow: [], waivers: [] };
   const traffic = trafficCheck(cluster);
   const [resolutions, { view }] = await Promise.all([
-    resolveAll(cluster),
+    resolveHostNames(cluster),
     runChecks({ cluster: readOnly, checks: [...readinessChecks, ...storeChecks, traffic], signal }),
   ]);
   const stores = storeChecks.map(({ id, title, layer }): Complaint => {

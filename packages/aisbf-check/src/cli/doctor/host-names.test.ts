@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { clusterOf } from '../../../testing/probe/clusters.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { nameComplaints, type Resolutions, resolveAll, sameNodeComplaints } from './host-names.js';
+import { nameComplaints, type Resolutions, resolveHostNames, sameNodeComplaints } from './host-names.js';
 
 const found = (names: Readonly<Record<string, readonly (readonly string[])[]>>): Resolutions =>
   new Map(Object.entries(names).map(([name, sets]) => [name, sets.map((addresses) => ({ name, addresses, ms: 2 }))]));
@@ -48,7 +48,7 @@ test.each<readonly [string, Cluster]>([
 
 test('with the system resolver, localhost is 127.0.0.1 and an unknown name does not resolve', async () => {
   const cluster = at('http://127.0.0.1:9', 'http://localhost:9', 'http://nowhere.invalid:9');
-  const names = await resolveAll(cluster);
+  const names = await resolveHostNames(cluster);
   expect(sameNodeComplaints(cluster, names)).toMatchObject([{ title: 'address of n2' }]);
   expect(nameComplaints(cluster, names)).toMatchObject([
     { title: 'name of n2', state: 'ok' },

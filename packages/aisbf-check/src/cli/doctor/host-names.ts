@@ -35,7 +35,7 @@ export type Resolutions = ReadonlyMap<string, readonly Resolution[]>;
 const LOOKUPS_PER_NAME = 3;
 
 /** Resolves every host name in the cluster file several times in a row. */
-export async function resolveAll(cluster: Cluster): Promise<Resolutions> {
+export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
   const names = [...new Set(directHostsOf(cluster).map(({ url }) => hostOf(url)))];
   const found = await Promise.all(
     names.map(async (name) => {

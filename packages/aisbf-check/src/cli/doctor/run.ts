@@ -3,7 +3,7 @@ import { loadOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
 import { CLUSTER_VARIABLE, findClusterFile } from '../../cluster-file/find-cluster-file.js';
 import { loadCluster } from '../../cluster-file/load.js';
-import { ClusterFileError, placed } from '../../cluster-file/problem.js';
+import { ClusterFileError, formatProblem } from '../../cluster-file/problem.js';
 import { withProxy } from '../../cluster-file/with-proxy.js';
 import { packageInfo } from '../../model/package-info.js';
 import { styleOf } from '../../report/style.js';
@@ -11,7 +11,7 @@ import { terminalText } from '../../report/terminal-text.js';
 import { idsOf } from '../cluster-run/select.js';
 import { onInterrupt } from '../process/interrupt.js';
 import { type Io, reportStyle } from '../process/io.js';
-import { packageWith } from '../registry/command-packages.js';
+import { loadCommandPackage } from '../registry/command-packages.js';
 import { NotInstalled } from '../registry/not-installed.js';
 import type { Complaint } from './complaint.js';
 import { examineCluster } from './examine-cluster.js';
@@ -42,7 +42,7 @@ function checkNodeVersion(): Complaint {
 
 async function checkLabEngines({ cwd }: Io): Promise<readonly Complaint[]> {
   try {
-    return (await (await packageWith('lab', cwd, 'doctor'))?.examine()) ?? [];
+    return (await (await loadCommandPackage('lab', cwd, 'doctor'))?.examine()) ?? [];
   } catch (error) {
     if (!(error instanceof NotInstalled)) throw error;
     return [{ title: 'lab', state: 'note', detail: `not installed: ${error.install}` }];
@@ -74,7 +74,7 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
   const customChecks = await loadOwnChecks(file);
   const fileProblems: Complaint[] = [];
   const loaded = await loadCluster(file, { ...io.env }, idsOf([...allChecks, ...customChecks]), (problem) =>
-    fileProblems.push({ title: 'cluster file', state: 'problem', detail: placed(problem, file) }),
+    fileProblems.push({ title: 'cluster file', state: 'problem', detail: formatProblem(problem, file) }),
   );
   const cluster = withProxy(loaded, options.proxy, io.env);
   using interrupt = onInterrupt(io.stderr);
@@ -103,7 +103,7 @@ function render(complaints: readonly Complaint[], color: boolean): string {
 }
 
 /** Runs `doctor`. Exits 1 if it finds a problem, or if there is no cluster file and no lab could run either. */
-export async function doctor(options: DoctorOptions, io: Io): Promise<void> {
+export async function runDoctor(options: DoctorOptions, io: Io): Promise<void> {
   const [engineLines, clusterLines] = await Promise.all([options.lab === false ? [] : checkLabEngines(io), checkCluster(options, io)]);
   const complaints = [checkNodeVersion(), ...clusterLines, ...engineLines];
   io.stdout.write(options.json ? `${JSON.stringify(complaints, null, 2)}\n` : terminalText(render(complaints, reportStyle(io).color)));

@@ -9,8 +9,8 @@ export function explainCommand(io: Io): Command {
     .argument('[query...]', 'an id (node-on-another-database), or words of a symptom ("every other request fails")')
     .option('--raw', 'print Markdown')
     .action(async (query: readonly string[], options: ExplainOptions) => {
-      const { explain } = await import('./run.js');
-      await explain(query.join(' ').trim(), options, io);
+      const { runExplain } = await import('./run.js');
+      await runExplain(query.join(' ').trim(), options, io);
       io.end(0);
     });
 }

@@ -5,7 +5,7 @@ import { allFaults } from '../../../../lab/src/faults/registry.js';
 import { labSpec } from '../../../../lab/src/spec/lab-spec.js';
 import { checkPages } from '../../model/package-info.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
-import { allPages, joined, pagesWith } from './pages.js';
+import { allPages, joinPages, pagesWithId } from './pages.js';
 import { movedNotice } from './run.js';
 
 const docs = new URL('../../../../../docs/', import.meta.url);
@@ -15,11 +15,11 @@ const idsIn = (folder: string) =>
     .map((name) => name.replace(/\.md$/, ''));
 const faults = [...new Map([...allFaults, ...containerFaults].map((fault) => [fault.id, fault])).values()];
 const pages = allPages();
-const page = (id: string) => joined(pagesWith(id, pages));
+const page = (id: string) => joinPages(pagesWithId(id, pages));
 
 test.each([...checkPages().keys(), ...idsIn('findings')])('%s has a page with a title and a summary of one sentence', (id) => {
   expect(page(id)).toMatch(/^# \S/);
-  for (const { summary } of pagesWith(id, pages)) expect(summary).toMatch(/^\S.{8,}\.$/);
+  for (const { summary } of pagesWithId(id, pages)) expect(summary).toMatch(/^\S.{8,}\.$/);
 });
 
 test.each(faults.map(({ id }) => id))('the fault %s says what it is and how it is injected', (id) => {

@@ -60,11 +60,11 @@ export function allPages(docs: string = docsFolder()): readonly Page[] {
 export const pageIds = (docs?: string): readonly string[] => allPages(docs).map(({ id }) => id);
 
 /** Finds pages by id. A test case id (`check/...`) or a fault with a target (`fault:target`) matches by its first part. */
-export function pagesWith(id: string, pages: readonly Page[]): readonly Page[] {
+export function pagesWithId(id: string, pages: readonly Page[]): readonly Page[] {
   const first = id.split(/[/:]/)[0] ?? id;
   const wanted = [id, first, currentFindingId(first)];
   return pages.filter((page) => wanted.includes(page.id));
 }
 
 /** Joins pages into one Markdown text. */
-export const joined = (pages: readonly Page[]): string => pages.map(({ text }) => `${text.trimEnd()}\n`).join('\n---\n\n');
+export const joinPages = (pages: readonly Page[]): string => pages.map(({ text }) => `${text.trimEnd()}\n`).join('\n---\n\n');

@@ -5,7 +5,7 @@ import { type Io, reportStyle } from '../process/io.js';
 import { forTerminal } from './for-terminal.js';
 import { hitLines, listPages } from './list-pages.js';
 import type { Page } from './page.js';
-import { allPages, joined, pagesWith } from './pages.js';
+import { allPages, joinPages, pagesWithId } from './pages.js';
 
 /** Earlier versions had pages with these ids. The values are their current names in `docs/internals`. */
 const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
@@ -32,7 +32,7 @@ export interface ExplainOptions {
 }
 
 /** The result of a query: pages to print in full, or search results to list. */
-export type Answer = { readonly pages: readonly Page[] } | { readonly nearest: readonly Page[] };
+export type QueryResult = { readonly pages: readonly Page[] } | { readonly nearest: readonly Page[] };
 
 const unknownPageError = (query: string, pages: readonly Page[], hits: readonly Page[]): UsageError => {
   const similarIds = pages
@@ -52,15 +52,15 @@ const unknownPageError = (query: string, pages: readonly Page[], hits: readonly 
  * Resolves a query to the pages with that id, else to the symptom that it describes, else to the best search results.
  * @throws {UsageError} if the id is unknown, or no page contains the words
  */
-export async function answer(query: string, pages: readonly Page[]): Promise<Answer> {
-  const exact = pagesWith(query, pages);
+export async function resolveQuery(query: string, pages: readonly Page[]): Promise<QueryResult> {
+  const exact = pagesWithId(query, pages);
   if (exact.length > 0) return { pages: exact };
-  const { searchPages, symptomMeant } = await import('./search-pages.js');
+  const { searchPages, matchingSymptom } = await import('./search-pages.js');
   const hits = searchPages(
     query,
     pages.filter(({ kind }) => kind !== 'guide'),
   );
-  const symptom = symptomMeant(query, hits);
+  const symptom = matchingSymptom(query, hits);
   if (symptom !== undefined) return { pages: [symptom] };
   const minScore = (hits[0]?.score ?? 0) * MIN_SCORE_RATIO;
   const found = hits.filter(({ score }) => score >= minScore).map(({ page }) => page);
@@ -70,7 +70,7 @@ export async function answer(query: string, pages: readonly Page[]): Promise<Ans
 }
 
 /** Runs `explain [QUERY]`: prints a page, search results, or the index of all pages if the query is empty. */
-export async function explain(query: string, { raw = false }: ExplainOptions, io: Io): Promise<void> {
+export async function runExplain(query: string, { raw = false }: ExplainOptions, io: Io): Promise<void> {
   const moved = movedNotice(query);
   if (moved !== undefined) {
     io.stdout.write(`${moved}\n`);
@@ -87,15 +87,15 @@ export async function explain(query: string, { raw = false }: ExplainOptions, io
     io.stdout.write(listPages(pagesWithLayers, width, styleOf(color).bold));
     return;
   }
-  const found = await answer(query, pages);
+  const found = await resolveQuery(query, pages);
   if ('nearest' in found) {
     io.stdout.write(`Pages about "${query}", the nearest first:\n${hitLines(found.nearest, width)}\n`);
     return;
   }
   if (raw) {
-    io.stdout.write(joined(found.pages));
+    io.stdout.write(joinPages(found.pages));
     return;
   }
   const { renderMarkdown } = await import('./render-markdown.js');
-  io.stdout.write(await renderMarkdown(forTerminal(joined(found.pages), width), { color, width }));
+  io.stdout.write(await renderMarkdown(forTerminal(joinPages(found.pages), width), { color, width }));
 }

@@ -47,7 +47,7 @@ export function searchPages(query: string, pages: readonly Page[]): readonly Hit
 const wordsOf = (text: string): readonly string[] => text.split(/[^\p{L}\p{N}]+/u).flatMap((word) => normaliseTerm(word) ?? []);
 
 /** Returns the best hit if it is a symptom page and the query contains more than half of the symptom's words. */
-export function symptomMeant(query: string, hits: readonly Hit[]): Page | undefined {
+export function matchingSymptom(query: string, hits: readonly Hit[]): Page | undefined {
   const best = hits[0]?.page;
   if (best?.kind !== 'symptom') return undefined;
   const queryWords = new Set(wordsOf(query));

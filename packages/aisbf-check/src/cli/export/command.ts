@@ -10,7 +10,7 @@ export function exportCommand(io: Io): Command {
     .option('--out <file>', 'file to write (default: NAME.export.ndjson beside the record)')
     .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
     .action(async (path: string, options: ExportOptions) => {
-      const { exportTo } = await import('./run.js');
-      await exportTo(path, options, io);
+      const { runExport } = await import('./run.js');
+      await runExport(path, options, io);
     });
 }

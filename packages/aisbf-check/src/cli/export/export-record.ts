@@ -16,7 +16,7 @@ import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 
 /** An anonymised run record that can be shared. */
-export interface Export {
+export interface RecordExport {
   /** The content of the file: comment lines with the root cause, then the record. */
   readonly text: string;
   /** The number of distinct words, addresses and texts that were replaced. */
@@ -44,7 +44,11 @@ function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter)
   });
 }
 
-function headerComments({ view, document }: Assessment, { replaced, judged, isFaithful }: Omit<Export, 'text'>, name: string): string {
+function headerComments(
+  { view, document }: Assessment,
+  { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,
+  name: string,
+): string {
   const lines = [
     ...renderShort(view, { ...document, record: name })
       .trimEnd()
@@ -68,7 +72,7 @@ export function exportRecord(
   record: RunRecord,
   checks: readonly Check[],
   { words, name, now }: { readonly words: ReadonlySet<string>; readonly name: string; readonly now: Date },
-): Export {
+): RecordExport {
   const originalAssessment = assess(record, checks, { now });
   const anonymous = withoutSpecTexts(record, checks, words);
   const filter = filterFor(anonymous, words);

@@ -14,7 +14,7 @@ const KEPT_KEYS = new Set([
 const serialise = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
 
 /** Returns the values that an export keeps from the cluster file, which are mostly ids. */
-export function idsOf(cluster: Cluster): readonly string[] {
+export function keptClusterValues(cluster: Cluster): readonly string[] {
   const ids: string[] = [];
   mapTexts(serialise(cluster), (text, key) => {
     if (KEPT_KEYS.has(key)) ids.push(text);

@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { RunRecord } from '../../record/events.js';
-import { filteredCluster, idsOf } from './filtered-cluster.js';
+import { filteredCluster, keptClusterValues } from './filtered-cluster.js';
 import { filteredOutcome } from './filtered-outcome.js';
 import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
@@ -11,7 +11,7 @@ import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
  * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const allowedTexts = [...idsOf(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
+  const allowedTexts = [...keptClusterValues(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 

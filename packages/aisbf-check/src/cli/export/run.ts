@@ -17,7 +17,7 @@ export interface ExportOptions {
 }
 
 /** Runs `export`: writes an anonymised copy of a run record, and prints its path. */
-export async function exportTo(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
+export async function runExport(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
   const record = await readNamedRecord(path, io.cwd);
   const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
   const checks = await checksHere(cluster, io);

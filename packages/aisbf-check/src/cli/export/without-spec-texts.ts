@@ -8,7 +8,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Judged, RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
-import { idsOf } from './filtered-cluster.js';
+import { keptClusterValues } from './filtered-cluster.js';
 import { anonymousObservation, REMOVED } from './spec-requests.js';
 import { namesIn, wordFilter } from './word-filter.js';
 
@@ -82,7 +82,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
       ),
     })),
   };
-  const filter = wordFilter(words, new Set(idsOf(cluster).flatMap(namesIn)));
+  const filter = wordFilter(words, new Set(keptClusterValues(cluster).flatMap(namesIn)));
   const isPublic = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
   const specKeys = new Set(observations.flatMap(({ question }) => (question.step === undefined ? [] : [question.key])));
   const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);

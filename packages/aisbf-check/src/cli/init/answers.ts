@@ -38,7 +38,7 @@ export interface UserAnswer {
 }
 
 /** Splits a comma-separated list, and drops empty items. */
-export const wordsIn = (text: string): readonly string[] =>
+export const splitCommaList = (text: string): readonly string[] =>
   text
     .split(',')
     .map((word) => word.trim())

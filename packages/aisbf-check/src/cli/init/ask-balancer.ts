@@ -1,9 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
-import type { Asking } from './asking.js';
-import type { BalancerSight, NodeSight } from './discovery/observations.js';
-import { isSettled, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
-import { balancerProblem, count, upstreamLines } from './says.js';
+import type { DialogContext } from './asking.js';
+import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
+import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
+import { balancerProblem, countOf, upstreamLines } from './says.js';
 import { headerProblem, urlProblem } from './validators.js';
 
 export interface BalancerPart {
@@ -17,7 +17,7 @@ const NONE_CHOICE = '-';
 const OTHER_CHOICE = '?';
 
 /** Asks which response header identifies the node: a discovered one, another one, or none. */
-async function askForHeader({ dialog }: Asking, proposals: readonly UpstreamProposal[]): Promise<UpstreamProposal | undefined> {
+async function askForHeader({ dialog }: DialogContext, proposals: readonly UpstreamProposal[]): Promise<UpstreamProposal | undefined> {
   const header = await dialog.choose({
     message: 'Response header of the balancer that names the node',
     options: [
@@ -35,9 +35,9 @@ async function askForHeader({ dialog }: Asking, proposals: readonly UpstreamProp
 
 /** Asks the user about each header value that could not be matched to a node. */
 async function askForUnmatchedValues(
-  { dialog }: Asking,
+  { dialog }: DialogContext,
   proposal: UpstreamProposal,
-  nodes: readonly NodeSight[],
+  nodes: readonly DiscoveredNode[],
 ): Promise<UpstreamProposal> {
   const nodeOf = new Map(proposal.nodeOf);
   for (const value of proposal.values) {
@@ -57,22 +57,26 @@ async function askForUnmatchedValues(
 
 /** Prints which header value belongs to which node, and warns of nodes that served none of the requests. */
 function reportReachedNodes(
-  { dialog }: Asking,
+  { dialog }: DialogContext,
   proposal: UpstreamProposal,
-  nodes: readonly NodeSight[],
-  responses: readonly BalancerSight[],
+  nodes: readonly DiscoveredNode[],
+  responses: readonly BalancerResponse[],
 ): void {
-  dialog.say(isSettled(proposal) ? 'good' : 'info', upstreamLines(proposal));
+  dialog.say(isFullyMatched(proposal) ? 'good' : 'info', upstreamLines(proposal));
   const missing = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
-  if (isSettled(proposal) && missing.length > 0)
-    dialog.say('bad', `None of ${count(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
+  if (isFullyMatched(proposal) && missing.length > 0)
+    dialog.say('bad', `None of ${countOf(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
 }
 
 /**
  * Asks for the address of the load balancer, and for the response header in which it names the node.
  * @param save is called with each answer, so that it survives Ctrl-C
  */
-export async function askForBalancer(context: Asking, nodes: readonly NodeSight[], save: (entry: Entry) => void): Promise<BalancerPart> {
+export async function askForBalancer(
+  context: DialogContext,
+  nodes: readonly DiscoveredNode[],
+  save: (entry: Entry) => void,
+): Promise<BalancerPart> {
   const { dialog, discovery, earlier } = context;
   const check = (text: string): string | undefined => {
     if (text.trim() === '') return undefined;

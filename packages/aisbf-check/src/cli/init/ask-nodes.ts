@@ -1,16 +1,16 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import type { Asking } from './asking.js';
-import type { NodeSight } from './discovery/observations.js';
-import { type WrittenNode, writtenNodes } from './node-words.js';
-import { count, nodeLine } from './says.js';
+import type { DialogContext } from './asking.js';
+import type { DiscoveredNode } from './discovery/observations.js';
+import { type EnteredNode, parseNodeList } from './node-words.js';
+import { countOf, nodeLine } from './says.js';
 import { nodesProblem } from './validators.js';
 
 export interface NodesPart {
-  readonly entered: readonly WrittenNode[];
-  readonly discovered: readonly NodeSight[];
+  readonly entered: readonly EnteredNode[];
+  readonly discovered: readonly DiscoveredNode[];
 }
 
-const formatNodes = (nodes: readonly WrittenNode[]): string =>
+const formatNodes = (nodes: readonly EnteredNode[]): string =>
   nodes.map(({ id, url }) => (id === undefined ? url : `${id}=${url}`)).join(' ');
 
 /**
@@ -18,8 +18,8 @@ const formatNodes = (nodes: readonly WrittenNode[]): string =>
  * @param save is called with each answer, so that it survives Ctrl-C
  */
 export async function askForNodes(
-  { dialog, discovery, earlier }: Asking,
-  save: (nodes: readonly WrittenNode[]) => void,
+  { dialog, discovery, earlier }: DialogContext,
+  save: (nodes: readonly EnteredNode[]) => void,
 ): Promise<NodesPart> {
   let initial = earlier === undefined ? undefined : formatNodes(earlier.nodes);
   for (;;) {
@@ -29,16 +29,16 @@ export async function askForNodes(
       check: nodesProblem,
       ...omitUndefined({ initial }),
     });
-    const enteredNodes = writtenNodes(text);
+    const enteredNodes = parseNodeList(text);
     save(enteredNodes);
-    const discoveredNodes = await dialog.during(`Looking at ${count(enteredNodes.length, 'node')}`, () =>
+    const discoveredNodes = await dialog.during(`Looking at ${countOf(enteredNodes.length, 'node')}`, () =>
       discovery.nodes(enteredNodes.map(({ url }) => url)),
     );
     const unreachable = discoveredNodes.filter(({ problem }) => problem !== undefined);
     dialog.say(unreachable.length === 0 ? 'good' : 'bad', discoveredNodes.map(nodeLine).join('\n'));
     if (unreachable.length === 0) return { entered: enteredNodes, discovered: discoveredNodes };
     const choice = await dialog.choose({
-      message: `${count(unreachable.length, 'node')} cannot be reached. What now?`,
+      message: `${countOf(unreachable.length, 'node')} cannot be reached. What now?`,
       options: [
         { value: 'edit', label: 'Correct the addresses' },
         { value: 'keep', label: 'Keep all of them', hint: 'a check will name the problem' },

@@ -1,13 +1,13 @@
 import type { InitAnswers } from './answers.js';
-import { type Asking, askForVariable } from './asking.js';
+import { askForVariable, type DialogContext } from './asking.js';
 import { proposePrefixes } from './propose-prefixes.js';
-import { count } from './says.js';
+import { countOf } from './says.js';
 import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;
 const OTHER_CHOICE = '?';
 
-async function askForPrefix({ dialog }: Asking, subject: string, found: readonly string[], defaultPrefix: string): Promise<string> {
+async function askForPrefix({ dialog }: DialogContext, subject: string, found: readonly string[], defaultPrefix: string): Promise<string> {
   const askForText = (initial: string) => dialog.text({ message: `Prefix of the ${subject}`, initial, check: prefixProblem });
   if (found.length < 2) return askForText(found[0] ?? defaultPrefix);
   const chosen = await dialog.choose({
@@ -21,7 +21,7 @@ async function askForPrefix({ dialog }: Asking, subject: string, found: readonly
  * Asks for the Redis URL and the two key prefixes. It proposes the prefixes that the key names in Redis show.
  * @param save is called with each answer, so that it survives Ctrl-C
  */
-export async function askForRedis(context: Asking, save: (redis: Redis) => void): Promise<void> {
+export async function askForRedis(context: DialogContext, save: (redis: Redis) => void): Promise<void> {
   const { dialog, discovery, isSet, earlier } = context;
   const urlVariable = await askForVariable(
     context,
@@ -36,7 +36,7 @@ export async function askForRedis(context: Asking, save: (redis: Redis) => void)
     : undefined;
   if (scan?.problem !== undefined) dialog.say('bad', `$${urlVariable}: ${scan.problem}`);
   else if (scan !== undefined)
-    dialog.say('info', `${count(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
+    dialog.say('info', `${countOf(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
   const found = proposePrefixes(scan?.keys ?? []);
   const cachePrefix = await askForPrefix(context, "nodes' cache keys", found.cache, earlier?.redis?.cachePrefix ?? 'aisbf:');
   save({ url: urlVariable, cachePrefix });

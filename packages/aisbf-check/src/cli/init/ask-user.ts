@@ -1,22 +1,22 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
-import { type Asking, askForVariable } from './asking.js';
-import type { NodeSight, UserSight } from './discovery/observations.js';
+import { askForVariable, type DialogContext } from './asking.js';
+import type { DiscoveredNode, UserListing } from './discovery/observations.js';
 import { proposeRole } from './propose-role.js';
 import { tokenLine } from './says.js';
 
 export interface UserPart {
   readonly answer?: UserAnswer;
   /** The routes and role that one node lists for the user. Undefined if they were not read. */
-  readonly listing?: UserSight;
+  readonly listing?: UserListing;
 }
 
 /** Builds the question that asks for consent, because reading a user's routes has a side effect on the node. */
-export const CONSENT = (username: string): string =>
+export const consentQuestion = (username: string): string =>
   `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
-async function mayReadRoutes({ dialog }: Asking, { username, dedicated }: UserAnswer): Promise<boolean> {
-  return dedicated === true || (await dialog.confirm(CONSENT(username), false));
+async function mayReadRoutes({ dialog }: DialogContext, { username, dedicated }: UserAnswer): Promise<boolean> {
+  return dedicated === true || (await dialog.confirm(consentQuestion(username), false));
 }
 
 /**
@@ -24,8 +24,8 @@ async function mayReadRoutes({ dialog }: Asking, { username, dedicated }: UserAn
  * @param save is called with each answer, so that it survives Ctrl-C
  */
 export async function askForUser(
-  context: Asking,
-  reachableNodes: readonly NodeSight[],
+  context: DialogContext,
+  reachableNodes: readonly DiscoveredNode[],
   save: (answer: UserAnswer) => void,
 ): Promise<UserPart> {
   const { dialog, discovery, isSet, earlier } = context;

@@ -1,12 +1,12 @@
 import type { InitAnswers } from './answers.js';
 import type { Dialog } from './dialog.js';
-import type { Look } from './discovery/discover-cluster.js';
+import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import { variableProblem } from './validators.js';
 
 /** The context that every question of the `init` dialog gets. */
-export interface Asking {
+export interface DialogContext {
   readonly dialog: Dialog;
-  readonly discovery: Look;
+  readonly discovery: ClusterDiscovery;
   /** The answers of an interrupted dialog, which become the initial values. */
   readonly earlier?: InitAnswers;
   /** Returns true if the environment variable has a value, so that requests can use it. */
@@ -17,7 +17,7 @@ export interface Asking {
 
 /** Asks for the name of an environment variable. It proposes the earlier answer, or the default name if that is set. Undefined means none. */
 export async function askForVariable(
-  { dialog, isSet }: Asking,
+  { dialog, isSet }: DialogContext,
   message: string,
   defaultName: string,
   earlier: string | undefined,

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import type { Get, Got } from './discovery/http-get.js';
-import type { NodeSight } from './discovery/observations.js';
-import { lookAtBalancer } from './discovery/public-endpoints.js';
-import { isSettled, proposeUpstream } from './propose-upstream.js';
+import type { GetResult, HttpGet } from './discovery/http-get.js';
+import type { DiscoveredNode } from './discovery/observations.js';
+import { sampleBalancer } from './discovery/public-endpoints.js';
+import { isFullyMatched, proposeUpstream } from './propose-upstream.js';
 
-const got = (status: number, headers: Readonly<Record<string, string>>): Got => ({
+const got = (status: number, headers: Readonly<Record<string, string>>): GetResult => ({
   ok: true,
   headers,
   answer: { status, contentType: 'text/html', body: '' },
 });
 
 /** A round-robin balancer. It appends each requested path to `sent`. */
-function balancerOf(turns: readonly ((path: string) => Got)[], sent: string[]): Get {
+function balancerOf(turns: readonly ((path: string) => GetResult)[], sent: string[]): HttpGet {
   let turn = 0;
   return async (to, path) => {
     sent.push(`${to.kind} ${path}`);
@@ -20,7 +20,7 @@ function balancerOf(turns: readonly ((path: string) => Got)[], sent: string[]): 
   };
 }
 
-const NODES: readonly NodeSight[] = ['a', 'b'].map((name) => ({
+const NODES: readonly DiscoveredNode[] = ['a', 'b'].map((name) => ({
   url: `http://${name}.lan:1`,
   headers: {},
   addresses: [],
@@ -34,19 +34,19 @@ test('a node that is down behind the balancer does not hide its header', async (
   const a = () => got(303, { 'x-up': 'one', location: 'http://10.0.0.1:1/dashboard/login' });
   const b = () => got(303, { 'x-up': 'two', location: 'http://10.0.0.2:1/dashboard/login' });
   const dead = () => got(502, { server: 'edge' });
-  const silent = (): Got => ({ ok: false, why: 'no response in time' });
-  const sights = await lookAtBalancer(balancerOf([silent, dead, a, b], []), NODES.length);
+  const silent = (): GetResult => ({ ok: false, why: 'no response in time' });
+  const sights = await sampleBalancer(balancerOf([silent, dead, a, b], []), NODES.length);
   expect(new Set(sights.map(({ problem }) => problem))).toEqual(new Set(['no response in time', 'HTTP 502', undefined]));
   const [best] = proposeUpstream(NODES, sights);
   expect(best?.header).toBe('x-up');
-  expect(best && isSettled(best)).toBe(true);
+  expect(best && isFullyMatched(best)).toBe(true);
   expect(best?.nodeOf.get('two')).toBe('http://b.lan:1');
 });
 
 test('requests the public page if the balancer blocks the dashboard', async () => {
   const sent: string[] = [];
   const closed = (path: string) => got(path === '/' ? 200 : 403, { 'x-up': 'one' });
-  const sights = await lookAtBalancer(balancerOf([closed], sent), NODES.length);
+  const sights = await sampleBalancer(balancerOf([closed], sent), NODES.length);
   expect(sent.filter((line) => line.endsWith('/dashboard')).length).toBe(5);
   expect(sent.filter((line) => line === 'balancer /').length).toBe(sights.length);
   expect(sights.length).toBeGreaterThanOrEqual(11);
@@ -54,7 +54,7 @@ test('requests the public page if the balancer blocks the dashboard', async () =
 
 test('sends no second batch to a balancer that does not respond', async () => {
   const sent: string[] = [];
-  const sights = await lookAtBalancer(balancerOf([() => ({ ok: false, why: 'connection refused' })], sent), NODES.length);
+  const sights = await sampleBalancer(balancerOf([() => ({ ok: false, why: 'connection refused' })], sent), NODES.length);
   expect(sent).toHaveLength(5);
   expect(sights.every(({ problem }) => problem === 'connection refused')).toBe(true);
 });

@@ -30,7 +30,7 @@ export function initCommand(io: Io): Command {
     .addOption(proxyOption('written into the file too (default: none)'))
     .option('--force', 'overwrite an existing file')
     .action(async (file: string, options: InitOptions) => {
-      const { init } = await import('./run.js');
-      await init(file, options, io);
+      const { runInit } = await import('./run.js');
+      await runInit(file, options, io);
     });
 }

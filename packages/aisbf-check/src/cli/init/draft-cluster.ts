@@ -24,7 +24,7 @@ function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['en
  * Parses the text of a new cluster file, even if its variables are not set yet.
  * @throws {ClusterFileError} if the file is invalid
  */
-export const clusterOf = (text: string, answers: InitAnswers, env: Io['env'], file: string): Cluster =>
+export const parseDraft = (text: string, answers: InitAnswers, env: Io['env'], file: string): Cluster =>
   parseCluster(text, { file, env: withPlaceholders(env, answers), readFile: readTokenText });
 
 /**
@@ -34,13 +34,13 @@ export const clusterOf = (text: string, answers: InitAnswers, env: Io['env'], fi
  */
 export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, 'nodes'>, env: Io['env'], file: string): Cluster => {
   const withDefaults: InitAnswers = { name: 'init', routes: [], ...answers };
-  return clusterOf(clusterText(withDefaults, ''), withDefaults, env, file);
+  return parseDraft(clusterText(withDefaults, ''), withDefaults, env, file);
 };
 
 /** Returns the first validation error of a cluster file with these answers, or undefined. */
-export function problemOf(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
+export function draftProblem(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
   try {
-    clusterOf(clusterText(answers, ''), answers, env, file);
+    parseDraft(clusterText(answers, ''), answers, env, file);
     return undefined;
   } catch (error) {
     if (error instanceof ClusterFileError) return error.problems[0]?.message ?? error.message;

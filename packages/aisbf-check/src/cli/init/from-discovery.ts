@@ -1,17 +1,17 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
-import type { Look } from './discovery/discover-cluster.js';
-import type { NodeSight, TokenSight, UserSight } from './discovery/observations.js';
-import { type WrittenNode, writtenNodes } from './node-words.js';
+import type { ClusterDiscovery } from './discovery/discover-cluster.js';
+import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
+import { type EnteredNode, parseNodeList } from './node-words.js';
 import { proposeIds } from './propose-ids.js';
 import { onePrefix, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
-import { calledByBalancer, isSettled, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
-import { balancerProblem, count, nodeLine, tokenLine, upstreamLine } from './says.js';
+import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
+import { balancerProblem, countOf, nodeLine, tokenLine, upstreamLine } from './says.js';
 
 /** The validated options of `init --from`, which works without a dialog. */
-export interface Given {
+export interface DiscoveryInput {
   readonly from: readonly string[];
   readonly name?: string;
   readonly entry?: string;
@@ -29,20 +29,20 @@ export interface Given {
 }
 
 /** Prints one line of progress: something was found, failed, or was skipped. */
-export type Say = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
+export type ReportProgress = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
 
 interface Context {
-  readonly given: Given;
-  readonly discovery: Look;
-  readonly say: Say;
-  readonly nodes: readonly NodeSight[];
+  readonly given: DiscoveryInput;
+  readonly discovery: ClusterDiscovery;
+  readonly say: ReportProgress;
+  readonly nodes: readonly DiscoveredNode[];
   /** The URLs of the nodes that responded as AISBF nodes. */
   readonly urls: readonly string[];
 }
 
 interface DiscoveredUser {
   readonly answer?: UserAnswer;
-  readonly listing?: UserSight;
+  readonly listing?: UserListing;
 }
 
 async function discoverBalancer({
@@ -62,20 +62,20 @@ async function discoverBalancer({
   if (problem !== undefined) say('bad', `balancer ${url}: ${problem}`);
   if (responses.every((response) => response.problem !== undefined)) return { entry: { url } };
   const [best] = proposeUpstream(nodes, responses);
-  if (best !== undefined && isSettled(best)) {
+  if (best !== undefined && isFullyMatched(best)) {
     say('good', `balancer ${url}: ${upstreamLine(best)}`);
     return { entry: { url, upstreamHeader: best.header }, upstream: best };
   }
   const why =
     best === undefined
-      ? `no response header differs from node to node in ${count(responses.length, 'response')}`
+      ? `no response header differs from node to node in ${countOf(responses.length, 'response')}`
       : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
   say('left-out', `entry.upstreamHeader: ${why}.`);
   return { entry: { url } };
 }
 
-function namedNodes(entered: readonly WrittenNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
-  const balancerNames = upstream === undefined ? new Map<string, string>() : calledByBalancer(upstream);
+function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
+  const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   return proposeIds(entered, balancerNames).map((id, index) => {
     const url = entered[index]?.url ?? '';
     const value = upstreamValue({ id, url }, balancerNames.get(url));
@@ -83,7 +83,7 @@ function namedNodes(entered: readonly WrittenNode[], upstream: UpstreamProposal 
   });
 }
 
-async function checkGlobalToken({ given, discovery, say, urls }: Context): Promise<readonly TokenSight[]> {
+async function checkGlobalToken({ given, discovery, say, urls }: Context): Promise<readonly TokenResult[]> {
   if (given.globalToken === undefined) {
     say('left-out', 'global token: no variable was named. Add --token-env NAME.');
     return [];
@@ -98,7 +98,7 @@ async function checkGlobalToken({ given, discovery, say, urls }: Context): Promi
 }
 
 /** Reads a user's routes and role, if the options permit it. */
-async function readUserRoutes(context: Context, user: UserAnswer, url: string): Promise<UserSight | undefined> {
+async function readUserRoutes(context: Context, user: UserAnswer, url: string): Promise<UserListing | undefined> {
   const { given, discovery, say, nodes } = context;
   if (user.dedicated !== true && !given.mayList) {
     say(
@@ -164,7 +164,7 @@ async function discoverRedis({ given, discovery, say }: Context): Promise<InitAn
 
 function chooseRoutes(
   { given, say, nodes }: Context,
-  tokens: readonly TokenSight[],
+  tokens: readonly TokenResult[],
   token: string | undefined,
   discoveredUser: DiscoveredUser,
 ): readonly string[] {
@@ -184,19 +184,19 @@ function chooseRoutes(
   if (unchosen.length > 0)
     say(
       'left-out',
-      `routes: ${count(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
+      `routes: ${countOf(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
     );
   if (proposals.length > callable.length)
     say(
       'left-out',
-      `routes: ${count(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
+      `routes: ${countOf(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
     );
   return chosen;
 }
 
 /** Probes the cluster for `init --from`, and returns the values for its cluster file. */
-export async function answersFromLook(given: Given, discovery: Look, say: Say): Promise<InitAnswers> {
-  const entered = writtenNodes(given.from.join(' '));
+export async function answersFromDiscovery(given: DiscoveryInput, discovery: ClusterDiscovery, say: ReportProgress): Promise<InitAnswers> {
+  const entered = parseNodeList(given.from.join(' '));
   const nodes = await discovery.nodes(entered.map(({ url }) => url));
   for (const node of nodes) say(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
   const urls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);

@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { UsageError } from '../process/exit-codes.js';
-import { type InitAnswers, wordsIn } from './answers.js';
-import { nodesIn } from './node-words.js';
+import { type InitAnswers, splitCommaList } from './answers.js';
+import { parseNodesWithIds } from './node-words.js';
 
 /** The variables that `init --from-env` reads, as `[name, description, isSecret]`. For a secret, only the name is written to the file. */
 export const INIT_VARIABLES = [
@@ -28,7 +28,7 @@ type Name = (typeof INIT_VARIABLES)[number][0];
 export function answersFromEnv(env: Readonly<Record<string, string | undefined>>): InitAnswers {
   const readVariable = (name: Name): string | undefined => env[name]?.trim() || undefined;
   const nameIfSet = (name: Name): string | undefined => (readVariable(name) === undefined ? undefined : name);
-  const nodes = nodesIn(readVariable('AISBF_CHECK_NODES') ?? '');
+  const nodes = parseNodesWithIds(readVariable('AISBF_CHECK_NODES') ?? '');
   if (nodes.length === 0) {
     const lines = INIT_VARIABLES.map(([name, description]) => `  ${name.padEnd(28)} ${description}`).join('\n');
     throw new UsageError(
@@ -58,6 +58,6 @@ export function answersFromEnv(env: Readonly<Record<string, string | undefined>>
       mysql,
       redis: redis === undefined ? undefined : { url: redis, ...omitUndefined({ cachePrefix, responsePrefix }) },
     }),
-    routes: wordsIn(readVariable('AISBF_CHECK_ROUTES') ?? ''),
+    routes: splitCommaList(readVariable('AISBF_CHECK_ROUTES') ?? ''),
   };
 }

@@ -1,8 +1,8 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
-import { type UserAnswer, wordsIn } from './answers.js';
-import type { Given } from './from-discovery.js';
+import { splitCommaList, type UserAnswer } from './answers.js';
+import type { DiscoveryInput } from './from-discovery.js';
 import { modelsProblem, nodesProblem, urlProblem, variableProblem } from './validators.js';
 
 /** Options of `init --from` as commander reads them. */
@@ -54,7 +54,7 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
  * Rejects options that only apply with `--from`. The dialog asks for these values itself.
  * @throws {UsageError}
  */
-export function demandNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv, dedicatedUser, ...rest }: FromOptions): void {
+export function assertNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv, dedicatedUser, ...rest }: FromOptions): void {
   const { listUserRoutes, mysqlUrlEnv, redisUrlEnv, cachePrefix, responsePrefix, routes } = rest;
   const fromOnlyValues = [
     name,
@@ -80,7 +80,7 @@ export function demandNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv,
  * Validates the options of `init --from`, and fills in the default environment variables.
  * @throws {UsageError} if an option is invalid
  */
-export function givenBy(options: FromOptions, from: readonly string[], env: Io['env']): Given {
+export function parseFromOptions(options: FromOptions, from: readonly string[], env: Io['env']): DiscoveryInput {
   const file = from.find((word) => /\.ya?ml$/.test(word) && !word.includes('://'));
   if (file !== undefined)
     throw new UsageError(
@@ -106,7 +106,7 @@ export function givenBy(options: FromOptions, from: readonly string[], env: Io['
       redis,
       cachePrefix,
       responsePrefix,
-      routes: options.routes === undefined ? undefined : wordsIn(options.routes),
+      routes: options.routes === undefined ? undefined : splitCommaList(options.routes),
     }),
   };
 }

@@ -1,17 +1,17 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
-import { wordsIn } from './answers.js';
+import { splitCommaList } from './answers.js';
 import { askForBalancer, type BalancerPart } from './ask-balancer.js';
 import { askForNodes } from './ask-nodes.js';
 import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserPart } from './ask-user.js';
-import { type Asking, askForVariable } from './asking.js';
-import type { NodeSight, TokenSight } from './discovery/observations.js';
-import type { WrittenNode } from './node-words.js';
+import { askForVariable, type DialogContext } from './asking.js';
+import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
+import type { EnteredNode } from './node-words.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
-import { calledByBalancer, upstreamValue } from './propose-upstream.js';
-import { count, tokenLine } from './says.js';
+import { balancerNamesByUrl, upstreamValue } from './propose-upstream.js';
+import { countOf, tokenLine } from './says.js';
 import { idsProblem, modelsProblem } from './validators.js';
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== '');
@@ -19,7 +19,7 @@ const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).fil
 /** Pairs the nodes with their ids. A node also gets the balancer's name for it, if that cannot be derived from its id or address. */
 function nodesWithIds(
   ids: readonly string[],
-  entered: readonly WrittenNode[],
+  entered: readonly EnteredNode[],
   balancerNames: ReadonlyMap<string, string>,
 ): InitAnswers['nodes'] {
   return entered.map(({ url }, index) => {
@@ -30,18 +30,18 @@ function nodesWithIds(
 }
 
 async function askForIds(
-  { dialog }: Asking,
-  entered: readonly WrittenNode[],
+  { dialog }: DialogContext,
+  entered: readonly EnteredNode[],
   { upstream }: BalancerPart,
   save: (nodes: InitAnswers['nodes']) => void,
 ): Promise<void> {
-  const balancerNames = upstream === undefined ? new Map<string, string>() : calledByBalancer(upstream);
+  const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   const proposed = proposeIds(entered, balancerNames);
   save(nodesWithIds(proposed, entered, balancerNames));
   if (entered.every(({ id }) => id !== undefined)) return;
   const check = (text: string): string | undefined => {
     const ids = splitWords(text);
-    return ids.length === entered.length ? idsProblem(ids) : `enter ${count(entered.length, 'id')}, in the order of the addresses.`;
+    return ids.length === entered.length ? idsProblem(ids) : `enter ${countOf(entered.length, 'id')}, in the order of the addresses.`;
   };
   const text = await dialog.text({
     message: 'Ids of the nodes, as reports will name them, in the order above',
@@ -52,9 +52,9 @@ async function askForIds(
 }
 
 async function askForGlobalToken(
-  context: Asking,
+  context: DialogContext,
   reachableUrls: readonly string[],
-): Promise<{ readonly name?: string; readonly results: readonly TokenSight[] }> {
+): Promise<{ readonly name?: string; readonly results: readonly TokenResult[] }> {
   const { dialog, discovery, isSet } = context;
   for (;;) {
     const name = await askForVariable(
@@ -73,19 +73,19 @@ async function askForGlobalToken(
 }
 
 async function askForRoutes(
-  { dialog, problemOf }: Asking,
+  { dialog, problemOf }: DialogContext,
   answers: InitAnswers,
   proposals: readonly RouteProposal[],
   nodeCount: number,
 ): Promise<readonly string[]> {
   if (proposals.length === 0) {
     const message = 'Models that your apps call, separated by commas (empty for none)';
-    const check = (text: string): string | undefined => modelsProblem(text) ?? problemOf({ ...answers, routes: wordsIn(text) });
-    return wordsIn(await dialog.text({ message, example: 'autoselect:chat-default', check }));
+    const check = (text: string): string | undefined => modelsProblem(text) ?? problemOf({ ...answers, routes: splitCommaList(text) });
+    return splitCommaList(await dialog.text({ message, example: 'autoselect:chat-default', check }));
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
   const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
-    const partial = kind === 'own' || nodes === nodeCount ? undefined : `only on ${nodes} of ${count(nodeCount, 'node')}`;
+    const partial = kind === 'own' || nodes === nodeCount ? undefined : `only on ${nodes} of ${countOf(nodeCount, 'node')}`;
     const hint = isEmpty ? 'has no members' : partial;
     return { value: model, label: model, ...omitUndefined({ hint }) };
   });
@@ -96,7 +96,7 @@ async function askForRoutes(
  * Runs the interactive dialog of `init`. It probes the cluster between the questions, and proposes what it found there.
  * @param onAnswer is called after every answer, so that nothing is lost if the dialog is interrupted
  */
-export async function journey(context: Asking, onAnswer: (answers: InitAnswers) => void): Promise<InitAnswers> {
+export async function runInitDialog(context: DialogContext, onAnswer: (answers: InitAnswers) => void): Promise<InitAnswers> {
   const { dialog } = context;
   let answers: InitAnswers = { name: context.earlier?.name ?? 'aisbf', nodes: [], routes: [] };
   const save = (update: Partial<InitAnswers>): void => {
@@ -106,7 +106,7 @@ export async function journey(context: Asking, onAnswer: (answers: InitAnswers) 
   const nodes = await askForNodes(context, (entered) =>
     save({ nodes: proposeIds(entered, new Map()).map((id, index) => ({ id, url: entered[index]?.url ?? '' })) }),
   );
-  const reachable: readonly NodeSight[] = nodes.discovered.filter(({ problem }) => problem === undefined);
+  const reachable: readonly DiscoveredNode[] = nodes.discovered.filter(({ problem }) => problem === undefined);
   const urls = reachable.map(({ url }) => url);
   const balancer = await askForBalancer(context, nodes.discovered, (entry) => save({ entry }));
   await askForIds(context, nodes.entered, balancer, (named) => save({ nodes: named }));

@@ -7,13 +7,13 @@ export interface NodeAnswer {
 }
 
 /** A node as the user entered it: `NAME=URL` or `URL`. */
-export interface WrittenNode {
+export interface EnteredNode {
   readonly id?: string;
   readonly url: string;
 }
 
 /** Parses a list such as `http://a:1, north=http://b:2`, separated by commas or spaces. */
-export function writtenNodes(text: string): readonly WrittenNode[] {
+export function parseNodeList(text: string): readonly EnteredNode[] {
   const words = text.split(/[\s,]+/).filter((word) => word !== '');
   return words.map((word) => {
     const named = /^([\w.-]+)=(.+)$/.exec(word);
@@ -23,5 +23,5 @@ export function writtenNodes(text: string): readonly WrittenNode[] {
 }
 
 /** Parses a list of nodes, and gives each unnamed one the id `n1`, `n2`, ... by its position. */
-export const nodesIn = (text: string): readonly NodeAnswer[] =>
-  writtenNodes(text).map(({ id, url }, index) => ({ id: id ?? `n${index + 1}`, url }));
+export const parseNodesWithIds = (text: string): readonly NodeAnswer[] =>
+  parseNodeList(text).map(({ id, url }, index) => ({ id: id ?? `n${index + 1}`, url }));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
-import { earlierAnswers } from './previous-answers.js';
+import { previousAnswers } from './previous-answers.js';
 
 test('restores the answers from a partial file, without routes and discovered values', () => {
   const answers: InitAnswers = {
@@ -15,10 +15,10 @@ test('restores the answers from a partial file, without routes and discovered va
     routes: [],
   };
   const seen = { ...answers, entry: { url: 'https://ai.example', upstreamHeader: 'x-up' }, routes: ['p/m'] };
-  expect(earlierAnswers(clusterText(seen, 's'))).toEqual(answers);
+  expect(previousAnswers(clusterText(seen, 's'))).toEqual(answers);
 });
 
 test('ignores a partial file that is no longer valid', () => {
-  expect(earlierAnswers('nodes: [')).toBeUndefined();
-  expect(earlierAnswers('nodes: []')).toBeUndefined();
+  expect(previousAnswers('nodes: [')).toBeUndefined();
+  expect(previousAnswers('nodes: []')).toBeUndefined();
 });

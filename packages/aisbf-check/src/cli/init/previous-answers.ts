@@ -15,7 +15,7 @@ const partialFileSchema = z.looseObject({
 const variableIn = (text: string | undefined): string | undefined => /^\$\{(\w+)\}$/.exec(text ?? '')?.[1];
 
 /** Restores the answers of an interrupted `init` dialog from the partial cluster file that it saved. Returns undefined if that is unusable. */
-export function earlierAnswers(text: string): InitAnswers | undefined {
+export function previousAnswers(text: string): InitAnswers | undefined {
   let document: unknown;
   try {
     document = parse(text);

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import type { BalancerSight, NodeSight } from './discovery/observations.js';
+import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
 import { proposeIds } from './propose-ids.js';
 import { onePrefix, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { proposeRoutes, routesToWrite } from './propose-routes.js';
-import { isSettled, proposeUpstream, upstreamValue } from './propose-upstream.js';
+import { isFullyMatched, proposeUpstream, upstreamValue } from './propose-upstream.js';
 import { idsProblem, modelsProblem, nodesProblem, prefixProblem, urlProblem, variableProblem } from './validators.js';
 
-const node = (url: string, more: Partial<NodeSight> = {}): NodeSight => ({
+const node = (url: string, more: Partial<DiscoveredNode> = {}): DiscoveredNode => ({
   url,
   headers: {},
   addresses: [],
@@ -17,7 +17,7 @@ const node = (url: string, more: Partial<NodeSight> = {}): NodeSight => ({
   ...more,
 });
 
-const through = (header: string, values: readonly string[], own?: readonly string[]): readonly BalancerSight[] =>
+const through = (header: string, values: readonly string[], own?: readonly string[]): readonly BalancerResponse[] =>
   values.map((value, index) => ({
     headers: { date: `day ${index}`, server: 'edge', 'x-request-id': `id-${index}`, [header]: value },
     ...(own?.[index] === undefined ? {} : { ownAddress: own[index] }),
@@ -73,7 +73,7 @@ test('prefers entered ids, then balancer names, then host names, then numbers', 
 test('finds a header of any name whose values are node addresses', () => {
   const [best] = proposeUpstream([A, B], through('x-blah', ['10.0.0.1:8000', '10.0.0.2:8000', '10.0.0.1:8000']));
   expect(best?.header).toBe('x-blah');
-  expect(best && isSettled(best)).toBe(true);
+  expect(best && isFullyMatched(best)).toBe(true);
   expect(upstreamValue({ id: 'n1', url: A.url }, '10.0.0.1:8000')).toBeUndefined();
 });
 
@@ -106,7 +106,7 @@ test('ignores request ids, constants and timestamps, and proposes repeating valu
   expect(proposeUpstream([A, B], [])).toEqual([]);
   const [unknown] = proposeUpstream([A, B], through('x-up', ['blue', 'green', 'blue']));
   expect(unknown?.header).toBe('x-up');
-  expect(unknown && isSettled(unknown)).toBe(false);
+  expect(unknown && isFullyMatched(unknown)).toBe(false);
 });
 
 test('does not match by a redirect address that two nodes share', () => {

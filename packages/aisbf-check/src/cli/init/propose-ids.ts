@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { WrittenNode } from './node-words.js';
+import type { EnteredNode } from './node-words.js';
 
 const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
@@ -16,7 +16,7 @@ function labelOf(url: string): string | undefined {
  * Proposes an id for each node. In order of preference, it uses the id that the user entered, the balancer's name for the node (if every
  * node has a short one), the first label of its host name, or `n1`, `n2`, ...
  */
-export function proposeIds(nodes: readonly WrittenNode[], calledByBalancer: ReadonlyMap<string, string>): readonly string[] {
+export function proposeIds(nodes: readonly EnteredNode[], calledByBalancer: ReadonlyMap<string, string>): readonly string[] {
   const balancerNames = nodes.map(({ url }) => {
     const name = calledByBalancer.get(url);
     return name !== undefined && /^[A-Za-z][\w-]*$/.test(name) ? name : undefined;

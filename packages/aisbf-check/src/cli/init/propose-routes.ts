@@ -1,5 +1,5 @@
 import type { UserAnswer } from './answers.js';
-import type { NodeSight, TokenSight, UserSight } from './discovery/observations.js';
+import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 
 /** A route that `init` proposes for the cluster file. The kind `own` is a route that belongs to the user. */
 export interface RouteProposal {
@@ -14,7 +14,7 @@ export interface RouteProposal {
 const GROUP_PREFIX = /^(autoselect|rotation)\//;
 
 /** Returns the routes of one node. Rotations and autoselects come from its public page, and provider models from its model listing. */
-function modelsOf(node: NodeSight, token: TokenSight | undefined): readonly [string, RouteProposal['kind']][] {
+function modelsOf(node: DiscoveredNode, token: TokenResult | undefined): readonly [string, RouteProposal['kind']][] {
   const models = (token?.models ?? []).filter((id) => !GROUP_PREFIX.test(id) && id.includes('/'));
   return [
     ...node.autoselects.map((id): [string, RouteProposal['kind']] => [`autoselect:${id}`, 'autoselect']),
@@ -24,7 +24,7 @@ function modelsOf(node: NodeSight, token: TokenSight | undefined): readonly [str
 }
 
 /** A route that is empty on only some nodes is still proposed, because the nodes differ and a run should report that. */
-function isEmptyEverywhere(model: string, nodes: readonly NodeSight[], tokens: readonly TokenSight[], user?: UserSight): boolean {
+function isEmptyEverywhere(model: string, nodes: readonly DiscoveredNode[], tokens: readonly TokenResult[], user?: UserListing): boolean {
   const isEmptyByNode = nodes.flatMap((node) => {
     const token = tokens.find(({ url }) => url === node.url);
     const isListed = modelsOf(node, token).some(([listed]) => listed === model);
@@ -36,7 +36,11 @@ function isEmptyEverywhere(model: string, nodes: readonly NodeSight[], tokens: r
 const KIND_ORDER = { autoselect: 0, rotation: 1, own: 2, model: 3 } as const;
 
 /** Returns every route that the nodes list, autoselects first. */
-export function proposeRoutes(nodes: readonly NodeSight[], tokens: readonly TokenSight[], user?: UserSight): readonly RouteProposal[] {
+export function proposeRoutes(
+  nodes: readonly DiscoveredNode[],
+  tokens: readonly TokenResult[],
+  user?: UserListing,
+): readonly RouteProposal[] {
   const counted = new Map<string, RouteProposal>();
   for (const node of nodes) {
     const token = tokens.find(({ url }) => url === node.url);

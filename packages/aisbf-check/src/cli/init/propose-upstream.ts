@@ -1,4 +1,4 @@
-import type { BalancerSight, NodeSight } from './discovery/observations.js';
+import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
 
 /** A response header of the balancer that may name the node. */
 export interface UpstreamProposal {
@@ -29,7 +29,7 @@ const IGNORED_HEADERS: ReadonlySet<string> = new Set([
 const lastOf = (value: string): string => value.split(',').at(-1)?.trim() ?? value;
 
 /** Returns the names and addresses that a balancer could use for this node, apart from a custom name. */
-function namesOf({ url, addresses, ownAddress }: NodeSight): readonly string[] {
+function namesOf({ url, addresses, ownAddress }: DiscoveredNode): readonly string[] {
   const { host, hostname, port, protocol } = new URL(url);
   const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
   const label = hostname.split('.')[0] ?? hostname;
@@ -44,13 +44,18 @@ function namesOf({ url, addresses, ownAddress }: NodeSight): readonly string[] {
 }
 
 /** Returns the URL of the node that matches, or undefined unless exactly one does. */
-function findUniqueNode(nodes: readonly NodeSight[], matches: (node: NodeSight) => boolean): string | undefined {
+function findUniqueNode(nodes: readonly DiscoveredNode[], matches: (node: DiscoveredNode) => boolean): string | undefined {
   const matching = nodes.filter(matches);
   return matching.length === 1 ? matching[0]?.url : undefined;
 }
 
 /** Finds the node for a header value: by its names, by the same header in its direct response, or by the address in its redirect. */
-function nodeBehind(header: string, value: string, nodes: readonly NodeSight[], responses: readonly BalancerSight[]): string | undefined {
+function nodeBehind(
+  header: string,
+  value: string,
+  nodes: readonly DiscoveredNode[],
+  responses: readonly BalancerResponse[],
+): string | undefined {
   const redirectAddresses = new Set(
     responses.filter(({ headers }) => lastOf(headers[header] ?? '') === value).map(({ ownAddress }) => ownAddress),
   );
@@ -64,7 +69,11 @@ function nodeBehind(header: string, value: string, nodes: readonly NodeSight[], 
   );
 }
 
-function evaluateHeader(header: string, nodes: readonly NodeSight[], responses: readonly BalancerSight[]): UpstreamProposal | undefined {
+function evaluateHeader(
+  header: string,
+  nodes: readonly DiscoveredNode[],
+  responses: readonly BalancerResponse[],
+): UpstreamProposal | undefined {
   const rawValues = responses.map(({ headers }) => headers[header]);
   if (rawValues.some((value) => value === undefined || value === '')) return undefined;
   const values = [...new Set(rawValues.map((value) => lastOf(value ?? '')))];
@@ -89,7 +98,7 @@ const SUGGESTIVE_NAME = /upstream|backend|served|server|node|host|pod/i;
  * Finds the response headers in which the balancer may name the node, by comparing its responses with each other and with the nodes' own.
  * It needs no list of balancer products. Headers that identify more nodes come first, then those with a suggestive name.
  */
-export function proposeUpstream(nodes: readonly NodeSight[], responses: readonly BalancerSight[]): readonly UpstreamProposal[] {
+export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: readonly BalancerResponse[]): readonly UpstreamProposal[] {
   const successful = responses.filter(({ problem }) => problem === undefined);
   const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
   return headers
@@ -98,10 +107,10 @@ export function proposeUpstream(nodes: readonly NodeSight[], responses: readonly
 }
 
 /** Returns true if every value of the header was matched to a node. */
-export const isSettled = ({ values, nodeOf }: UpstreamProposal): boolean => values.every((value) => nodeOf.has(value));
+export const isFullyMatched = ({ values, nodeOf }: UpstreamProposal): boolean => values.every((value) => nodeOf.has(value));
 
 /** Maps the URL of each node to the balancer's name for it. */
-export const calledByBalancer = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
+export const balancerNamesByUrl = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
   new Map([...nodeOf].map(([value, url]) => [url, value]));
 
 /** Returns the `upstream` key to write for a node. None is needed if the value is its id, host or `host:port`, which match by default. */

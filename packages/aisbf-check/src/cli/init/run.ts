@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { terminalText } from '../../report/terminal-text.js';
-import { doctor } from '../doctor/run.js';
+import { runDoctor } from '../doctor/run.js';
 import { shortPath } from '../output/short-path.js';
 import { UsageError } from '../process/exit-codes.js';
 import { onInterrupt } from '../process/interrupt.js';
@@ -10,12 +10,12 @@ import type { Io } from '../process/io.js';
 import { type InitAnswers, variablesOf } from './answers.js';
 import { readCaFiles, withCaFile } from './ca-files.js';
 import { Cancelled } from './dialog.js';
-import { type LookOptions, lookAt } from './discovery/discover-cluster.js';
-import { problemOf } from './draft-cluster.js';
-import { answersFromLook, type Say } from './from-discovery.js';
+import { createDiscovery, type DiscoveryOptions } from './discovery/discover-cluster.js';
+import { draftProblem } from './draft-cluster.js';
+import { answersFromDiscovery, type ReportProgress } from './from-discovery.js';
 import { answersFromEnv } from './from-env.js';
-import { demandNoFromOptions, type FromOptions, givenBy } from './given.js';
-import { demandWritable, dropPartial, keepPartial, partialPath, readPartial, writeClusterFile } from './write-file.js';
+import { assertNoFromOptions, type FromOptions, parseFromOptions } from './given.js';
+import { assertCanCreate, dropPartial, keepPartial, partialPath, readPartial, writeClusterFile } from './write-file.js';
 import { suitePath, writeSuite } from './write-suite.js';
 
 export interface InitOptions extends FromOptions {
@@ -36,7 +36,7 @@ const isSetIn =
 
 /** Runs the dialog in a terminal. If it is cancelled or fails, the answers so far are saved. Returns undefined after Ctrl-C. */
 async function askInTerminal(
-  { file: path, caFiles, ...proxySetting }: LookOptions,
+  { file: path, caFiles, ...proxySetting }: DiscoveryOptions,
   io: Io,
   finish: (answers: InitAnswers) => Promise<void>,
 ): Promise<InitAnswers | undefined> {
@@ -45,7 +45,7 @@ async function askInTerminal(
       'Failed to start the dialog: standard input is not a terminal. Please run init in one, or name the nodes (--from URL...), or set the variables (--from-env).',
     );
   }
-  const [{ clackDialog }, { journey }, { intro }] = await Promise.all([
+  const [{ clackDialog }, { runInitDialog: journey }, { intro }] = await Promise.all([
     import('./clack-dialog.js'),
     import('./journey.js'),
     import('@clack/prompts'),
@@ -64,9 +64,9 @@ async function askInTerminal(
     const context = {
       dialog,
       ...omitUndefined({ earlier }),
-      discovery: lookAt(io.env, controller.signal, { file: path, caFiles, ...proxySetting }),
+      discovery: createDiscovery(io.env, controller.signal, { file: path, caFiles, ...proxySetting }),
       isSet: isSetIn(io.env),
-      problemOf: (answers: InitAnswers) => problemOf(answers, io.env, path),
+      problemOf: (answers: InitAnswers) => draftProblem(answers, io.env, path),
     };
     const entered = await journey(context, (current) => {
       answersSoFar = { ...current, ...proxySetting };
@@ -90,11 +90,17 @@ async function askInTerminal(
 }
 
 /** Probes the nodes that `--from` names. */
-async function discoverAnswers(options: InitOptions, from: readonly string[], discoveryOptions: LookOptions, io: Io): Promise<InitAnswers> {
-  const given = givenBy(options, from, io.env);
+async function discoverAnswers(
+  options: InitOptions,
+  from: readonly string[],
+  discoveryOptions: DiscoveryOptions,
+  io: Io,
+): Promise<InitAnswers> {
+  const given = parseFromOptions(options, from, io.env);
   using interrupt = onInterrupt(io.stderr);
-  const say: Say = (kind, text) => void io.stderr.write(terminalText(`${MARK[kind]} ${kind === 'left-out' ? 'skipped: ' : ''}${text}\n`));
-  return answersFromLook(given, lookAt(io.env, interrupt.signal, discoveryOptions), say);
+  const say: ReportProgress = (kind, text) =>
+    void io.stderr.write(terminalText(`${MARK[kind]} ${kind === 'left-out' ? 'skipped: ' : ''}${text}\n`));
+  return answersFromDiscovery(given, createDiscovery(io.env, interrupt.signal, discoveryOptions), say);
 }
 
 /** Returns the command line that runs a command on the new file. */
@@ -112,7 +118,7 @@ function announceFile(path: string, file: string, answers: InitAnswers, io: Io, 
 /** Announces the new file and runs `doctor` on it, unless some of its variables are not set yet. */
 async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
   if (!announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`)) return io.end(0);
-  await doctor({ cluster: path, lab: false }, io);
+  await runDoctor({ cluster: path, lab: false }, io);
   io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
 }
 
@@ -123,7 +129,7 @@ function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'prox
   return { proxy };
 }
 
-async function answersFor(options: InitOptions, discoveryOptions: LookOptions, io: Io): Promise<InitAnswers> {
+async function answersFor(options: InitOptions, discoveryOptions: DiscoveryOptions, io: Io): Promise<InitAnswers> {
   const { caFiles, proxy } = discoveryOptions;
   const answers = options.fromEnv
     ? withCaFile(answersFromEnv(io.env), caFiles)
@@ -132,18 +138,18 @@ async function answersFor(options: InitOptions, discoveryOptions: LookOptions, i
 }
 
 /** Runs `init`: writes a valid cluster file, and overwrites one only with `--force`. Except with `--from-env`, it exits as `doctor` does. */
-export async function init(file: string, options: InitOptions, io: Io): Promise<void> {
+export async function runInit(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;
   const discoveryOptions = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxySettingOf(options, io) };
-  await demandWritable(path, force, io);
-  if (options.suite) await demandWritable(suitePath(path, io.cwd), force, io);
+  await assertCanCreate(path, force, io);
+  if (options.suite) await assertCanCreate(suitePath(path, io.cwd), force, io);
   const write = async (answers: InitAnswers): Promise<void> => {
     await writeClusterFile(path, answers, force, io);
     if (options.suite) await writeSuite(path, io);
   };
   if (!options.fromEnv && options.from === undefined) {
-    demandNoFromOptions(options);
+    assertNoFromOptions(options);
     const answers = await askInTerminal(discoveryOptions, io, write);
     return answers === undefined ? undefined : announceAndRunDoctor(path, file, answers, io);
   }

@@ -1,28 +1,28 @@
-import type { BalancerSight, NodeSight, TokenSight } from './discovery/observations.js';
+import type { BalancerResponse, DiscoveredNode, TokenResult } from './discovery/observations.js';
 import type { UpstreamProposal } from './propose-upstream.js';
 
 /** Formats a count with its noun: `1 node`, `3 nodes`. */
-export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
+export const countOf = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 /** Describes what `init` found at the address of a node. */
-export const nodeLine = ({ url, problem, providers, rotations, autoselects }: NodeSight): string =>
+export const nodeLine = ({ url, problem, providers, rotations, autoselects }: DiscoveredNode): string =>
   problem === undefined
-    ? `${url}: AISBF node, ${count(providers.length, 'provider')}, ${count(rotations.length, 'rotation')}, ${count(autoselects.length, 'autoselect')}`
+    ? `${url}: AISBF node, ${countOf(providers.length, 'provider')}, ${countOf(rotations.length, 'rotation')}, ${countOf(autoselects.length, 'autoselect')}`
     : `${url}: ${problem}`;
 
 /** Describes how many nodes accept a token, and why the others reject it. */
-export function tokenLine(label: string, results: readonly TokenSight[]): string {
+export function tokenLine(label: string, results: readonly TokenResult[]): string {
   const refusing = results.filter(({ accepted }) => !accepted);
-  const ratio = `${results.length - refusing.length} of ${count(results.length, 'node')}`;
+  const ratio = `${results.length - refusing.length} of ${countOf(results.length, 'node')}`;
   if (refusing.length === 0) return `${label}: accepted by ${ratio}`;
   return `${label}: accepted by ${ratio}; ${refusing.map(({ url, why }) => `${url}: ${why}`).join('; ')}`;
 }
 
 /** Describes the failed requests through the balancer. Returns undefined if all succeeded. */
-export function balancerProblem(responses: readonly BalancerSight[]): string | undefined {
+export function balancerProblem(responses: readonly BalancerResponse[]): string | undefined {
   const failed = responses.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return undefined;
-  return `${failed.length} of ${count(responses.length, 'request')} failed: ${failed[0]?.problem}`;
+  return `${failed.length} of ${countOf(responses.length, 'request')} failed: ${failed[0]?.problem}`;
 }
 
 const valueLines = ({ values, nodeOf }: UpstreamProposal): readonly string[] =>

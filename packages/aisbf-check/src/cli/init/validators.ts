@@ -1,8 +1,8 @@
 import { parseModel } from '../../contracts/model-grammar.js';
-import { writtenNodes } from './node-words.js';
+import { parseNodeList } from './node-words.js';
 
 /** Validates one answer of the `init` dialog. Returns an error message, or undefined if the answer is valid. */
-export type Check = (text: string) => string | undefined;
+export type Validator = (text: string) => string | undefined;
 
 /** Accepts only `http(s)://HOST[:PORT][/PATH]`. The message about a login does not quote the input, which may hold a password. */
 export function urlProblem(text: string): string | undefined {
@@ -21,7 +21,7 @@ export function urlProblem(text: string): string | undefined {
 
 /** Accepts a list of one or more nodes with distinct addresses. */
 export function nodesProblem(text: string): string | undefined {
-  const nodes = writtenNodes(text);
+  const nodes = parseNodeList(text);
   if (nodes.length === 0) return 'enter at least one address, like http://10.0.0.1:17765.';
   for (const { url } of nodes) {
     const problem = urlProblem(url);
@@ -43,17 +43,17 @@ export function idsProblem(ids: readonly string[]): string | undefined {
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
 /** Accepts the name of an environment variable, or nothing. The message does not quote the input, which may be the secret itself. */
-export const variableProblem: Check = (text) =>
+export const variableProblem: Validator = (text) =>
   text.trim() === '' || VARIABLE.test(text.trim())
     ? undefined
     : 'enter the name of an environment variable (letters, digits, underscores), not the secret.';
 
 /** Accepts the name of an HTTP header. */
-export const headerProblem: Check = (text) =>
+export const headerProblem: Validator = (text) =>
   /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(text.trim()) ? undefined : 'enter the name of one response header, like x-upstream.';
 
 /** Accepts a Redis key prefix. */
-export const prefixProblem: Check = (text) => {
+export const prefixProblem: Validator = (text) => {
   if (text.trim() === '') return 'enter a prefix, like aisbf:prod:.';
   return /[\s*?[\]]/.test(text.trim()) ? 'enter the prefix itself, without spaces and wildcards.' : undefined;
 };

@@ -8,8 +8,8 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
-import { clusterOf } from './draft-cluster.js';
-import { earlierAnswers } from './previous-answers.js';
+import { parseDraft } from './draft-cluster.js';
+import { previousAnswers } from './previous-answers.js';
 import { schemaFrom } from './schema-path.js';
 import { specsFolderFor, writeFirstSpec } from './write-specs.js';
 
@@ -19,7 +19,7 @@ const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.me
  * Checks that the cluster file can be written. Call it before the dialog, so that the user's answers are not wasted.
  * @throws {UsageError}
  */
-export async function demandWritable(path: string, force: boolean, { cwd }: Io): Promise<void> {
+export async function assertCanCreate(path: string, force: boolean, { cwd }: Io): Promise<void> {
   const name = shortPath(path, cwd);
   if (existsSync(path) && !force) {
     throw new UsageError(`Failed to write ${name}: it already exists. Please name another file, or overwrite it with --force.`);
@@ -39,7 +39,7 @@ export async function demandWritable(path: string, force: boolean, { cwd }: Io):
 export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
   const specsFolder = await specsFolderFor(path);
   const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster'), specsFolder));
-  clusterOf(text, answers, io.env, path);
+  parseDraft(text, answers, io.env, path);
   if (specsFolder !== undefined) await writeFirstSpec(join(dirname(path), specsFolder), answers, io);
   try {
     await writeFile(path, text, { flag: force ? 'w' : 'wx' });
@@ -71,7 +71,7 @@ export async function keepPartial(path: string, answers: InitAnswers, io: Io): P
 /** Reads the answers that an interrupted dialog saved for this file. */
 export async function readPartial(path: string): Promise<InitAnswers | undefined> {
   const text = await readConfigurationText(partialPath(path)).catch(() => undefined);
-  return text === undefined ? undefined : earlierAnswers(text);
+  return text === undefined ? undefined : previousAnswers(text);
 }
 
 /** Removes the saved answers once the complete file is written. */

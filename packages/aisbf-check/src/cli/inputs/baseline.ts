@@ -17,7 +17,7 @@ const LAST_GREEN = 'last-green';
 const MAX_SEARCHED_RUNS = 50;
 
 /** The run that will be compared with the baseline. */
-export interface Compared {
+export interface BaselineSubject {
   readonly cluster: Cluster;
   /** The checks that evaluate both this run and the baseline. */
   readonly checks: readonly Check[];
@@ -29,7 +29,7 @@ export interface Compared {
 const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
-async function findLastGreenRun({ cluster, checks, known, narrowedTo }: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline> {
+async function findLastGreenRun({ cluster, checks, known, narrowedTo }: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
   // A run with fewer `--allow` permissions tested less, so it is used only if there is no other.
   const hadSamePermissions = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((effect) => start.cluster.allow.includes(effect));
@@ -53,7 +53,11 @@ async function findLastGreenRun({ cluster, checks, known, narrowedTo }: Compared
  * Reads the run that `--baseline` names. Its findings count as known, and do not fail the current run.
  * @throws {UsageError} if there is no such run
  */
-export async function readBaseline(option: string | undefined, compared: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline | undefined> {
+export async function readBaseline(
+  option: string | undefined,
+  compared: BaselineSubject,
+  io: Pick<Io, 'cwd'>,
+): Promise<Baseline | undefined> {
   if (option === undefined) return undefined;
   if (option === LAST_GREEN) return findLastGreenRun(compared, io);
   const { document } = await assessRecord(option, compared.checks, io);

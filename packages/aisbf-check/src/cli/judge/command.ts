@@ -11,7 +11,7 @@ export function judgeCommand(io: Io): Command {
     .option('--junit <file>', 'write JUnit XML too')
     .option('--allure <dir>', 'write Allure results too')
     .action(async (path: string, options: JudgeOptions) => {
-      const { judgeStored } = await import('./run.js');
-      await judgeStored(path, options, io);
+      const { runJudge } = await import('./run.js');
+      await runJudge(path, options, io);
     });
 }

@@ -7,7 +7,7 @@ import { readNamedRecord } from '../inputs/named-record.js';
 import type { ReportOptions } from '../options/report-options.js';
 import { outputsOf } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
-import { checkOutputs, print, sendReports, writeFiles } from '../output/write-outputs.js';
+import { checkOutputs, printReports, sendReports, writeFiles } from '../output/write-outputs.js';
 import type { Io } from '../process/io.js';
 
 /** Options of `judge`. */
@@ -16,15 +16,15 @@ export interface JudgeOptions extends ReportOptions {
 }
 
 /** Evaluates a stored run record with the current checks and rules. Waivers expire by today's date. */
-export async function judgeStored(path: string, options: JudgeOptions, io: Io): Promise<void> {
-  await judgeRead(await readNamedRecord(path, io.cwd), path, options, io);
+export async function runJudge(path: string, options: JudgeOptions, io: Io): Promise<void> {
+  await judgeAndReport(await readNamedRecord(path, io.cwd), path, options, io);
 }
 
 /**
  * Evaluates a run record that is already in memory, and writes all its reports.
  * @param path the file of the record, or undefined if it is not saved
  */
-export async function judgeRead(record: RunRecord, path: string | undefined, options: JudgeOptions, io: Io): Promise<void> {
+export async function judgeAndReport(record: RunRecord, path: string | undefined, options: JudgeOptions, io: Io): Promise<void> {
   const outputs = await outputsOf(options, ['text'], io.cwd);
   await checkOutputs(outputs);
   const checks = await checksHere(options.cluster, io);
@@ -48,7 +48,7 @@ export async function judgeRead(record: RunRecord, path: string | undefined, opt
     const { writeAllureResults } = await import('../output/allure-results.js');
     await writeAllureResults(outputs.allure, assessment, checks);
   }
-  await print(outputs, assessment, all, io);
+  await printReports(outputs, assessment, all, io);
   await putReports(outputs, assessment, { all }, io);
   await sendReports(outputs, assessment, io);
   io.end(assessment.document.exitCode);

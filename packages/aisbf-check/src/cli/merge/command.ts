@@ -14,7 +14,7 @@ export function mergeCommand(io: Io): Command {
     .option('--junit <file>', 'write JUnit XML too')
     .option('--allure <dir>', 'write Allure results too')
     .action(async (paths: readonly string[], options: MergeOptions) => {
-      const { mergeStored } = await import('./run.js');
-      await mergeStored(paths, options, io);
+      const { runMerge } = await import('./run.js');
+      await runMerge(paths, options, io);
     });
 }

@@ -6,7 +6,7 @@ import { checkHeapToJudge, RecordTooLarge } from '../../record/record-limits.js'
 import { runEvents } from '../../record/run-events.js';
 import { RecordWriter } from '../../record/writer.js';
 import { readNamedRecord } from '../inputs/named-record.js';
-import { type JudgeOptions, judgeRead } from '../judge/run.js';
+import { type JudgeOptions, judgeAndReport } from '../judge/run.js';
 import { shortPath } from '../output/short-path.js';
 import { checkWritable } from '../output/writable.js';
 import { UsageError } from '../process/exit-codes.js';
@@ -30,7 +30,7 @@ function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
 }
 
 /** Runs `merge`: combines several run records, saves the result if `--record` is given, and reports it as one run. */
-export async function mergeStored(paths: readonly string[], options: MergeOptions, io: Io): Promise<void> {
+export async function runMerge(paths: readonly string[], options: MergeOptions, io: Io): Promise<void> {
   if (paths.length < 2)
     throw new UsageError(
       'Failed to merge: only one record was given. Please name those of all shards or vantage points, or use judge for one.',
@@ -46,5 +46,5 @@ export async function mergeStored(paths: readonly string[], options: MergeOption
     using writer = new RecordWriter(outputPath);
     for (const event of runEvents(record)) writer.write(event);
   }
-  await judgeRead(record, outputPath === undefined ? undefined : shortPath(outputPath, io.cwd), options, io);
+  await judgeAndReport(record, outputPath === undefined ? undefined : shortPath(outputPath, io.cwd), options, io);
 }

@@ -10,7 +10,7 @@ import type { RunCommandOptions } from './run-options.js';
  * Validates `--shard i/n`, which splits a run across machines.
  * @throws {UsageError} if `--seed` is missing, so that the shards could not be merged, or if a shard would be empty
  */
-export function demandShard(cluster: Cluster, selected: Selected, { shard, seed }: Pick<RunCommandOptions, 'shard' | 'seed'>): void {
+export function assertValidShard(cluster: Cluster, selected: Selected, { shard, seed }: Pick<RunCommandOptions, 'shard' | 'seed'>): void {
   if (shard === undefined) return;
   if (seed === undefined)
     throw new UsageError(

@@ -8,7 +8,7 @@ import { OutputError } from '../process/exit-codes.js';
 /** Matches the files that Allure writes. No other file in the folder may be removed. */
 const RESULT_NAME = /^[0-9a-f-]{36}-(result|container|globals)\.json$|^[0-9a-f-]{36}-attachment(\.[a-z0-9]+)?$|^environment\.properties$/;
 
-export const failedToWrite = (folder: string, cause: unknown): OutputError => {
+export const allureWriteError = (folder: string, cause: unknown): OutputError => {
   const why = cause instanceof Error ? cause.message : String(cause);
   return new OutputError(`Failed to write Allure results to ${folder}: ${why}. Please name a folder that can be written (--allure DIR).`, {
     cause,
@@ -25,7 +25,7 @@ export async function checkAllureFolder(folder: string): Promise<void> {
     await access(folder, constants.W_OK);
     await readdir(folder);
   } catch (cause) {
-    throw failedToWrite(folder, cause);
+    throw allureWriteError(folder, cause);
   }
 }
 
@@ -38,7 +38,7 @@ export async function clearAllure(folder: string): Promise<void> {
     const old = (await readdir(folder)).filter((name) => RESULT_NAME.test(name));
     await Promise.all(old.map((name) => rm(join(folder, name), { force: true })));
   } catch (cause) {
-    throw failedToWrite(folder, cause);
+    throw allureWriteError(folder, cause);
   }
 }
 
@@ -61,6 +61,6 @@ export async function writeAllureRun(folder: string, { view, document }: Assessm
       runtime.applyGlobalRuntimeMessages([{ type: 'global_attachment_content', data }]);
     }
   } catch (cause) {
-    throw failedToWrite(folder, cause);
+    throw allureWriteError(folder, cause);
   }
 }

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import { allureAttachments, allureCase } from '../../report/allure/allure-case.js';
 import type { AllureAttachment } from '../../report/allure/responses.js';
 import type { Assessment } from '../../report/assessment.js';
-import { ALLURE_EXTENSIONS, clearAllure, failedToWrite, writeAllureRun } from './allure-folder.js';
+import { ALLURE_EXTENSIONS, allureWriteError, clearAllure, writeAllureRun } from './allure-folder.js';
 
 /**
  * Writes an Allure result for each test case of a run, and the data of the run as a whole. It removes the results of the previous run.
@@ -40,7 +40,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
       writer.writeResult(result);
     }
   } catch (cause) {
-    throw failedToWrite(folder, cause);
+    throw allureWriteError(folder, cause);
   }
   await writeAllureRun(folder, assessment);
 }

@@ -58,7 +58,7 @@ export async function writeFiles(
 }
 
 /** Prints the reports that go to stderr and stdout. */
-export async function print({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
+export async function printReports({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
   const context = { all, folderInRepository: folderInRepository(io) };
   for (const { reporter, to } of reports) {
     if (to === 'stderr') io.stderr.write(await reporter.render(assessment, { color: false, ...context }));
@@ -74,7 +74,7 @@ export async function sendReports({ reports }: Outputs, assessment: Assessment, 
 }
 
 /** Lists the written files, as in `JUnit report in reports/junit.xml, Allure results in allure`. Empty if there are none. */
-export function writtenWords({ reports, allure }: Outputs, cwd: string): string {
+export function describeWrittenFiles({ reports, allure }: Outputs, cwd: string): string {
   const files = reports.flatMap((output) => {
     const file = fileOf(output);
     return file === undefined ? [] : [`${output.reporter.title} in ${shortPath(file, cwd)}`];

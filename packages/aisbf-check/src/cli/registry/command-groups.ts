@@ -12,7 +12,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 export const OTHER_COMMANDS = 'Commands for reference:';
 
 /** Sorts the commands for `--help`, and assigns each one its heading. */
-export function grouped(commands: readonly Command[]): readonly Command[] {
+export function groupCommands(commands: readonly Command[]): readonly Command[] {
   const listed = Object.entries(GROUPS).flatMap(([heading, names]) =>
     names.flatMap((name) => commands.find((command) => command.name() === name)?.helpGroup(heading) ?? []),
   );

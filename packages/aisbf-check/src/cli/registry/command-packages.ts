@@ -34,7 +34,7 @@ const isCommandPackage = (module: unknown): module is CommandPackage =>
  * @returns undefined if no optional package provides the command
  * @throws {NotInstalled} if the package is missing
  */
-export async function packageWith(command: string, cwd: string, wantedBy = command): Promise<CommandPackage | undefined> {
+export async function loadCommandPackage(command: string, cwd: string, wantedBy = command): Promise<CommandPackage | undefined> {
   const name = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command))?.[0];
   if (name === undefined) return undefined;
   const file = resolveFrom(`${name}/commands`, [import.meta.url, pathToFileURL(join(cwd, 'package.json')).href]);

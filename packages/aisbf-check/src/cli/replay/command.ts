@@ -18,7 +18,7 @@ export function replayCommand(io: Io): Command {
     .option('--other-cluster', "replay on another cluster than the record's, such as a lab, or one that has moved")
     .option('--json', 'print one JSON document on stdout instead of text')
     .action(async (path: string, options: ReplayOptions) => {
-      const { replay } = await import('./run.js');
-      await replay(path, options, io);
+      const { runReplay } = await import('./run.js');
+      await runReplay(path, options, io);
     });
 }

@@ -99,7 +99,7 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
 }
 
 /** Runs the failed test cases of a stored run again, and prints for each one whether it is fixed. Exits 0 only if all are. */
-export async function replay(path: string, options: ReplayOptions, io: Io): Promise<void> {
+export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
   const { cluster, checks } = await subjectOf({
     cluster: options.cluster ?? recordedClusterFile(record, io),

@@ -2,7 +2,7 @@ import type { CheckId } from '../../judge/check-ids.js';
 import { casesOf, groupedBy, identityOf, isUser, judged, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import type { Counted } from './counts-sentence.js';
 
@@ -16,7 +16,9 @@ const checkNames = ([first = '', ...others]: readonly string[]): string =>
 /** Describes the tests that a finding counts, for its first line of evidence. The suspect may pass many other tests, so the words must be specific. */
 export function countedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
   const checks = [...groupedBy(cases, ({ cell }) => cell.check)].sort((a, b) => b[1].length - a[1].length).map(([check]) => check);
-  const possible = checks.flatMap((check) => casesOf(view, check)).filter((testCase) => judged(testCase) && takesPart(testCase, culprits));
+  const possible = checks
+    .flatMap((check) => casesOf(view, check))
+    .filter((testCase) => judged(testCase) && involvesSuspects(testCase, culprits));
   const isAll = possible.length === cases.length;
   if (checks.join() === 'route-matrix') return { noun: 'chat', isAll };
   if (checks.join() === SPECS_CHECK && view.ctx.cluster.specs !== undefined)
@@ -27,7 +29,7 @@ export function countedTests(view: RunView, cases: readonly JudgedCase[], { culp
     if (cases.every(needsUser)) {
       // A node on a copy of the database still accepts the tokens that were copied.
       const isAccepted = view.cells.some(
-        (one) => one.cell.part === 'accepted' && one.verdict.status === 'pass' && needsUser(one) && takesPart(one, culprits),
+        (one) => one.cell.part === 'accepted' && one.verdict.status === 'pass' && needsUser(one) && involvesSuspects(one, culprits),
       );
       return {
         noun: 'request',

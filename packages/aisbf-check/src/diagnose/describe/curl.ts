@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { type Place, placeOf } from '../../cluster-file/place.js';
+import { type TargetAddress, targetAddressOf } from '../../cluster-file/place.js';
 import { curlProxy } from '../../cluster-file/proxy-words.js';
 import { chatTimeouts, plainTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
@@ -36,7 +36,7 @@ function formField(name: string, value: FormValue, { dashboards = [] }: Cluster)
 }
 
 /** Returns the TLS options and the URL. With a custom server name, the URL has that name and `--connect-to` has the real host. */
-function transport(place: Place, path: string): { readonly url: string; readonly words: readonly string[] } {
+function transport(place: TargetAddress, path: string): { readonly url: string; readonly words: readonly string[] } {
   const words: string[] = [];
   const { tls } = place;
   if (tls?.ca !== undefined) words.push('--cacert', shellQuote(tls.ca));
@@ -50,7 +50,11 @@ function transport(place: Place, path: string): { readonly url: string; readonly
 }
 
 /** Returns the URL of a path, and the curl options that reach it as the probes did: TLS, proxy and Host header. */
-export function curlTarget(place: Place, path: string, cluster: Cluster): { readonly url: string; readonly words: readonly string[] } {
+export function curlTarget(
+  place: TargetAddress,
+  path: string,
+  cluster: Cluster,
+): { readonly url: string; readonly words: readonly string[] } {
   const { url, words } = transport(place, path);
   const host = place.host === undefined ? [] : ['-H', shellQuote(`Host: ${place.host}`)];
   return { url, words: [...words, ...curlProxy(place.url, cluster, place.host), ...host] };
@@ -80,7 +84,7 @@ interface CurlOptions {
  * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
  */
 export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
-  const place = placeOf(request.to, cluster);
+  const place = targetAddressOf(request.to, cluster);
   if (place === undefined) return undefined;
   const { url, words: target } = curlTarget(place, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';

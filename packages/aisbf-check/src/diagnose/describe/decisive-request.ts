@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import { shellQuote } from '../../model/shell-quote.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { curlOf } from './curl.js';
 import { repeatChat } from './failed-request.js';
@@ -90,7 +90,7 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
 export function decisiveRequest(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
   const isAboutStore = suspects.some(({ factor }) => factor === 'store' || factor === 'setting');
   const cases = sortBy(casesNamed(view, explains).filter(didNotPass), [
-    (testCase) => Number(!takesPart(testCase, suspects)),
+    (testCase) => Number(!involvesSuspects(testCase, suspects)),
     (testCase) => Number(!failed(testCase)),
     // A store's own error says more than the error that it causes on a node.
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),

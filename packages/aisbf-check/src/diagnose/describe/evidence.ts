@@ -2,7 +2,7 @@ import { casesNamed, failed, groupedBy, isUser, judged } from '../../judge/resul
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { oncePer } from '../../model/once.js';
-import { canTell, fieldsWithout, type NameField, nameBy, takesPart } from '../facts/factors.js';
+import { fieldsWithout, hasFactorsOf, involvesSuspects, type NameField, nameBy } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { countedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
@@ -44,14 +44,14 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const { culprits, facts } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(culprits);
   const failures = casesNamed(view, explains).filter(failed);
-  const failuresOfSuspects = failures.filter((testCase) => takesPart(testCase, culprits));
+  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
   // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
   const names = new Set((failuresOfSuspects.length > 0 ? failuresOfSuspects : failures).map(({ cell }) => nameBy(fields, cell)));
   const comparable = judgedBy(view)(fields);
-  const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => canTell(testCase, culprits));
-  const counted = population.filter((testCase) => takesPart(testCase, culprits));
+  const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));
+  const counted = population.filter((testCase) => involvesSuspects(testCase, culprits));
   const inside = tally(counted);
-  const controls = population.filter((testCase) => !takesPart(testCase, culprits));
+  const controls = population.filter((testCase) => !involvesSuspects(testCase, culprits));
   const outside = tally(controls);
   if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
   const differsOtherwise = !areEqualButForSuspects(view, counted.filter(failed), controls, culprits);

@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName, digest } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Claim } from '../rule.js';
 import { curlOf } from './curl.js';
@@ -45,7 +45,7 @@ function failsAgain(view: RunView, { exchange: { request }, result, times, of }:
 
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
-  const failures = casesNamed(view, explains).filter((testCase) => failed(testCase) && takesPart(testCase, culprits));
+  const failures = casesNamed(view, explains).filter((testCase) => failed(testCase) && involvesSuspects(testCase, culprits));
   // If a node accepted a request that it should have rejected, that success is the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;

@@ -3,7 +3,7 @@ import { cameLate, observationsOf } from '../../judge/observer/time-verdicts.js'
 import { casesNamed, casesOf, failed, nodesOf, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect, Symptom } from '../../model/finding.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 
 /** True if every request of a client goes through a suspect: the balancer alone, or all nodes together. */
@@ -24,7 +24,7 @@ function failedInPart(view: RunView, testCase: JudgedCase): boolean {
 
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
   const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOf(view, check));
-  return tests.some((testCase) => takesPart(testCase, suspects) && (passed(testCase) || failedInPart(view, testCase)));
+  return tests.some((testCase) => involvesSuspects(testCase, suspects) && (passed(testCase) || failedInPart(view, testCase)));
 }
 
 /** Returns the symptom of a finding, or null if the run contradicts it. "Every other request fails" needs both failures and successes. */

@@ -24,7 +24,7 @@ export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + dur
 export const placeOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
 /** True if both requests were in flight at the same time and may have gone to the same node. */
-export function mayHaveMet(first: HttpObservation, second: HttpObservation): boolean {
+export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation): boolean {
   const mayShareNode = [first, second].some(({ question }) => question.to.kind === 'balancer') || placeOf(first) === placeOf(second);
   return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
 }
@@ -72,13 +72,13 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   );
   const blockers = candidates.filter(({ provider, calls }) => {
     const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
-    return calls.some((call) => !otherCalls.some((other) => mayHaveMet(call, other)));
+    return calls.some((call) => !otherCalls.some((other) => mayOverlapOnNode(call, other)));
   });
   if (all.length === 1 || slow.length < all.length) return blockers;
   // If no provider is ever quick, all may wait for something that they share, unless the others only queued behind a blocker.
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
   const otherCalls = firstChats.filter((call) => !blockingCalls.includes(call));
   const endedWithBlocker = (call: HttpObservation): boolean =>
-    blockingCalls.some((blocking) => mayHaveMet(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
+    blockingCalls.some((blocking) => mayOverlapOnNode(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
   return otherCalls.length > 0 && otherCalls.every(endedWithBlocker) ? blockers : [];
 }

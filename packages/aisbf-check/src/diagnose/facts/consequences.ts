@@ -66,7 +66,7 @@ export function throughBalancer(view: RunView, node: string, matchesFault: (test
 }
 
 /** Returns a predicate: the same chat, sent directly to the node, fails with the same code or gets no response. */
-export const likeItsTwinOn =
+export const failsLikeDirectChatOn =
   (view: RunView, node: string) =>
   (testCase: JudgedCase): boolean =>
     sameChatOnEachNode(view, testCase).some(
@@ -74,7 +74,7 @@ export const likeItsTwinOn =
     );
 
 /** Returns the test case of the reads through the balancer if these nodes explain its failures: by name, or else by a plausible failure rate. */
-export function responsesFallTo(view: RunView, nodes: readonly string[]): readonly JudgedCase[] {
+export function balancerReadsExplainedBy(view: RunView, nodes: readonly string[]): readonly JudgedCase[] {
   const testCase = responsesCase(view);
   if (testCase === undefined || !failedWith(testCase, 'balancer-failed')) return [];
   const byNode = map(testCase, 'byNode');

@@ -155,7 +155,7 @@ export const streamControlsOf = (view: RunView): readonly Control[] =>
   });
 
 /** The nodes on which a provider works, always fails, or is reported to be in cooldown. */
-export interface Standing {
+export interface ProviderStatus {
   readonly provider: string;
   readonly failing: readonly string[];
   readonly working: readonly string[];
@@ -172,9 +172,9 @@ const isOverpriced = ({ outcome }: Control): boolean => typeof outcome === 'obje
  * Separates 2 problems of a provider that is too expensive on some nodes and fails on others. Returns its overpriced controls, and all
  * controls with those counted as successes, so that reachability can be judged separately.
  */
-export function apartFromOverpriced(controls: readonly Control[]): {
-  readonly dear: readonly Control[];
-  readonly reaching: readonly Control[];
+export function separateOverpriced(controls: readonly Control[]): {
+  readonly overpriced: readonly Control[];
+  readonly reachability: readonly Control[];
 } {
   const overpriced = controls.filter(isOverpriced);
   const completes = new Set(overpriced.map(targetKey));
@@ -182,12 +182,12 @@ export function apartFromOverpriced(controls: readonly Control[]): {
     controls.some((one) => one.provider === provider && typeof one.outcome === 'object' && !completes.has(targetKey(one)));
   const split = new Set(overpriced.map(({ provider }) => provider).filter(failsElsewhere));
   return {
-    dear: overpriced.filter(({ provider }) => split.has(provider)),
-    reaching: controls.map((one) => (isOverpriced(one) && split.has(one.provider) ? { ...one, outcome: 'ok' as const } : one)),
+    overpriced: overpriced.filter(({ provider }) => split.has(provider)),
+    reachability: controls.map((one) => (isOverpriced(one) && split.has(one.provider) ? { ...one, outcome: 'ok' as const } : one)),
   };
 }
 
-export function standings(controls: readonly Control[]): readonly Standing[] {
+export function providerStatuses(controls: readonly Control[]): readonly ProviderStatus[] {
   return [...groupedBy(controls, ({ provider }) => provider)].map(([provider, providerControls]) => {
     const completes = new Set(providerControls.filter((control) => control.outcome === 'ok').map((control) => control.node));
     const failures = providerControls.filter((control) => typeof control.outcome === 'object' && !completes.has(control.node));

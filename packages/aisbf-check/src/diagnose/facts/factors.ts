@@ -43,7 +43,7 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
 }
 
 /** True if the test case involves a suspect of each factor. Stores, settings and "everything" are involved in every test case. */
-export function takesPart(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
+export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
   const factors = new Set(suspects.map((suspect) => suspect.factor));
   return [...factors].every((factor) => {
     if (GLOBAL_FACTORS.includes(factor)) return true;
@@ -53,7 +53,7 @@ export function takesPart(testCase: JudgedCase, suspects: readonly Suspect[]): b
 }
 
 /** True if the test case has a level for each factor of the suspects. Only then is it known whether it involves them. */
-export const canTell = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
+export const hasFactorsOf = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
   suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
 
 const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]>>> = {

@@ -1,5 +1,5 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { silentPlaces } from '../../judge/observer/silent-places.js';
+import { unresponsiveTargets } from '../../judge/observer/silent-places.js';
 import {
   casesNamed,
   casesOf,
@@ -18,7 +18,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
 import { oncePer } from '../../model/once.js';
-import { isBlocked, readsFrom, responsesFallTo, withoutPeers } from './consequences.js';
+import { balancerReadsExplainedBy, isBlocked, readsFrom, withoutPeers } from './consequences.js';
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
 
@@ -31,7 +31,7 @@ export const isServerError = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'internal-error') || (failedWith(testCase, 'unexpected-status') && count(testCase, 'status') >= 500);
 
 /** True if the request got a server or gateway error, no response, or a response that was too slow. */
-export const failsLike = (testCase: JudgedCase): boolean =>
+export const failsOrHangs = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
 /** Every test case of these checks needs the node's database. */
@@ -51,7 +51,7 @@ const needsDatabase = (view: RunView, { cell }: JudgedCase): boolean =>
 
 /** Returns the failed test cases, on any node, that need the database. */
 export const failedLookUps = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => needsDatabase(view, testCase) && (failsLike(testCase) || failedWith(testCase, 'login-failed')));
+  view.cells.filter((testCase) => needsDatabase(view, testCase) && (failsOrHangs(testCase) || failedWith(testCase, 'login-failed')));
 
 /**
  * Returns all test cases that a failing database explains: failed lookups, blocked test cases, and other slow requests to the same nodes.
@@ -66,7 +66,7 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
       (testCase) => isBlocked(testCase) || (isLate(testCase) && (testCase.cell.node === undefined || nodes.includes(testCase.cell.node))),
     ),
     ...withoutPeers(view),
-    ...responsesFallTo(view, nodes),
+    ...balancerReadsExplainedBy(view, nodes),
     ...readsFrom(view, nodes),
     ...casesOf(view, 'shared-database').filter(didNotPass),
   ];
@@ -83,7 +83,7 @@ export const untestedCache = (view: RunView): readonly JudgedCase[] =>
   REDIS_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => isBlocked(testCase) || hasCode(testCase, 'store-unreachable'));
 
 /** Returns the store that did not respond to a test case. A cache check may read the database first, so the check alone does not decide. */
-export function silentStore(testCase: JudgedCase): string | undefined {
+export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
   return (
     text(testCase, 'setting')?.split('.')[0] ?? (isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis' ? 'redis' : 'mysql')
@@ -99,7 +99,7 @@ const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
 
 /** Returns the nodes whose failures a shared store can explain. A node that never responded while another one is healthy is excluded. */
 const dependentNodes = oncePer((view: RunView): ReadonlySet<string | undefined> => {
-  const silent = healthyNodes(view).size === 0 ? undefined : silentPlaces(view.seen);
+  const silent = healthyNodes(view).size === 0 ? undefined : unresponsiveTargets(view.seen);
   return new Set(nodesOf(view).filter((node) => silent?.has(`node ${node}`) !== true));
 });
 

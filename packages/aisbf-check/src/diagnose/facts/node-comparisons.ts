@@ -14,8 +14,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { isDirect } from './case-kinds.js';
 import { isOnTokenCheckingNode } from './node-of-case.js';
-import { sickNodes } from './node-states.js';
-import { areNodesOwn } from './partial-failures.js';
+import { brokenNodes } from './node-states.js';
+import { areNodeSpecificFailures } from './partial-failures.js';
 
 /** These predicates compare the results of the same test case across nodes. */
 
@@ -65,14 +65,14 @@ export function chatFailsOtherwiseDirectly(view: RunView, chat: JudgedCase): boo
 
 /** True if every node that can be judged has one of these failures. One node that is left of several does not count as every node. */
 export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCase[]): boolean {
-  const working = nodesOf(view).filter((node) => !sickNodes(view).has(node));
+  const working = nodesOf(view).filter((node) => !brokenNodes(view).has(node));
   const failing = new Set(failures.map(({ cell }) => cell.node));
   return failures.length > 0 && working.length >= Math.min(2, nodesOf(view).length) && working.every((node) => failing.has(node));
 }
 
 /** True if other nodes show that these failures are specific to their node. */
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
-  nodesOf(view).length > 1 && areNodesOwn(view, failures);
+  nodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 
 /** Only test cases that are known to have reached exactly one provider count. */
 export const spanSeveralProviders = (cases: readonly JudgedCase[]): boolean =>

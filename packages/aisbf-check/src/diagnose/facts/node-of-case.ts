@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import type { PatternName } from '../../model/pattern-name.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, sickNodes, unreachableNodes } from './node-states.js';
+import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unreachableNodes } from './node-states.js';
 import { patternAt, seriesAt } from './shown-patterns.js';
 
 /** These predicates describe the state of the node that a test case was sent to. */
@@ -22,7 +22,7 @@ export const isOnOpenNode = (view: RunView, testCase: JudgedCase): boolean => is
 export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
 
 /** A broken node is unreachable, or completes no chat. */
-export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(sickNodes(view), testCase);
+export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(brokenNodes(view), testCase);
 
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 

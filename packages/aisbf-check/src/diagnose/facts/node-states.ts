@@ -37,7 +37,7 @@ export const unreachableNodes = oncePer((view: RunView): ReadonlySet<string> => 
 export const timedOut = (testCase: JudgedCase): boolean => failedWith(testCase, 'no-answer') && isTimeout(text(testCase, 'class') ?? '');
 
 /** Returns the test cases that call without a token, or with an invented one. */
-export const strangerCases = (view: RunView): readonly JudgedCase[] =>
+export const unauthenticatedCases = (view: RunView): readonly JudgedCase[] =>
   [...casesOf(view, 'identities'), ...casesOf(view, 'auth-matrix')].filter((testCase) => testCase.cell.identity === undefined);
 
 /** True if the test case requests `/health`, which a proxy or a patch may leave open while everything else needs a token. */
@@ -45,7 +45,7 @@ const probesHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some
 
 /** Returns the nodes that accept callers without a valid token. An open `/health` counts only if nothing else was tested. */
 export const openNodes = oncePer((view: RunView): ReadonlySet<string> => {
-  const cases = strangerCases(view);
+  const cases = unauthenticatedCases(view);
   const open = cases.filter((testCase) => failedWith(testCase, 'let-in') && !probesHealth(testCase));
   const onlyHealth = cases.every(probesHealth);
   const letIn = onlyHealth ? cases.filter((testCase) => failedWith(testCase, 'let-in')) : open;
@@ -109,4 +109,4 @@ export const failingNodes = oncePer((view: RunView): ReadonlySet<string> => {
 });
 
 /** Returns the unreachable and the failing nodes. Their results are evidence only about themselves. */
-export const sickNodes = oncePer((view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...failingNodes(view)]));
+export const brokenNodes = oncePer((view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...failingNodes(view)]));

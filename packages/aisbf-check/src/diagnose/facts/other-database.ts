@@ -21,7 +21,7 @@ export const refusedUser = (view: RunView, testCase: JudgedCase): boolean =>
 const isChatRefused = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused';
 
 /** True if the test case is one that goes wrong when its node uses a database other than the declared one. */
-export const followsDatabase = (view: RunView, testCase: JudgedCase): boolean =>
+export const isEffectOfOtherDatabase = (view: RunView, testCase: JudgedCase): boolean =>
   ['shared-database', 'migration-level', ...CHANGE_CHECKS].includes(testCase.cell.check) ||
   // A login writes to the database. A replica rejects the write, and released nodes then return an error.
   (isOfCheck(testCase, 'dashboard-session') && (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlocked(testCase))) ||

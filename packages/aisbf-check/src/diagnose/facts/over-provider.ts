@@ -11,7 +11,7 @@ function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: str
 }
 
 /** Returns the test cases that a provider's failure explains, optionally on one node: failed or skipped chats, and those that needed a chat. */
-export function overProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
+export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const servingNode = servedNode(testCase);
     if (node !== undefined && servingNode !== undefined && servingNode !== node) return false;

@@ -1,7 +1,7 @@
 import { directCasesOn, failed } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
-import { overProvider } from './over-provider.js';
+import { casesExplainedByProvider } from './over-provider.js';
 
 /** Returns the status and body of the error response that decided a test case, if there is one. */
 function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
@@ -18,7 +18,7 @@ export function isOwnError(view: RunView, node: string, provider: string): boole
       .filter((testCase) => failed(testCase) && needsNoProvider(testCase))
       .flatMap((testCase) => errorOf(view, testCase)),
   );
-  const errors = overProvider(view, provider, node)
+  const errors = casesExplainedByProvider(view, provider, node)
     .filter(failed)
     .flatMap((testCase) => errorOf(view, testCase));
   return errors.length > 0 && errors.every((error) => errorsWithoutProvider.has(error));

@@ -14,17 +14,17 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange, exchangesWith } from './gateway-responses.js';
-import { sickNodes } from './node-states.js';
+import { brokenNodes } from './node-states.js';
 
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */
-export const isTurnedAway = (testCase: JudgedCase): boolean =>
+export const isClientRateLimited = (testCase: JudgedCase): boolean =>
   (failedWith(testCase, 'rate-limited') && text(testCase, 'by') === 'client') ||
   (failedWith(testCase, 'unexpected-status', 'gateway-error') && count(testCase, 'status') === 429);
 
 /** True if the node fails in the same way as `example` regardless of the request, so that no provider can be the cause. */
-export function failsAsWhole(view: RunView, node: string, example: JudgedCase): boolean {
+export function failsRegardlessOfRequest(view: RunView, node: string, example: JudgedCase): boolean {
   const nodeCases = directCasesOn(view, node);
-  if (isTurnedAway(example)) return nodeCases.some(isTurnedAway);
+  if (isClientRateLimited(example)) return nodeCases.some(isClientRateLimited);
   const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, example));
   const isNeverInTime =
     failedWith(example, 'too-slow') && !nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && passed(testCase));
@@ -38,12 +38,12 @@ const countProviders = (chats: readonly JudgedCase[]): number =>
  * True if failures on one node are specific to that node. Its chats must not fail in the same way on the control nodes, and must not all use
  * one of several providers. Broken nodes are no controls, nor are nodes with the same general failure; with those, some control must pass.
  */
-export function areNodesOwn(view: RunView, failures: readonly JudgedCase[]): boolean {
+export function areNodeSpecificFailures(view: RunView, failures: readonly JudgedCase[]): boolean {
   const chats = failures.filter(isChat);
   const [first] = chats;
   if (first === undefined) return true;
-  const others = nodesOf(view).filter((node) => node !== first.cell.node && !sickNodes(view).has(node));
-  const controls = new Set(others.filter((node) => !failsAsWhole(view, node, first)));
+  const others = nodesOf(view).filter((node) => node !== first.cell.node && !brokenNodes(view).has(node));
+  const controls = new Set(others.filter((node) => !failsRegardlessOfRequest(view, node, first)));
   const controlChats = chats.flatMap((testCase) => sameChatOnEachNode(view, testCase)).filter(({ cell }) => controls.has(cell.node ?? ''));
   if (controlChats.some((twin) => failsWithSameCode(twin, first)) || (controls.size < others.length && !controlChats.some(passed)))
     return false;

@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { quotedStatusIn } from './error-classes.js';
 import { exchangesWith } from './gateway-responses.js';
-import { sickNodes } from './node-states.js';
+import { brokenNodes } from './node-states.js';
 
 /** A stream may also break on its way from the node, so it counts only where it quotes the provider's status. */
 function isDirectCall(call: Responded): boolean {
@@ -15,7 +15,7 @@ function isDirectCall(call: Responded): boolean {
 
 const callsByProvider = oncePer((view: RunView) =>
   groupedBy(
-    nodesOf(view).flatMap((node) => (sickNodes(view).has(node) ? [] : exchangesWith(view, node))),
+    nodesOf(view).flatMap((node) => (brokenNodes(view).has(node) ? [] : exchangesWith(view, node))),
     (call) => (isDirectCall(call) ? call.request.factors.provider : undefined),
   ),
 );

@@ -33,7 +33,7 @@ function respondersOf(testCase: JudgedCase): readonly string[] {
 }
 
 /** True if every declared route that may reach the provider has another provider that is not broken, and none of them failed. */
-export const routesGoOn = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
+export const routesSurviveWithout = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
   routesNaming(view, provider).length === 0 &&
   directChats(view)
     .filter((cell) => providersOf(cell).includes(provider))
@@ -49,7 +49,7 @@ export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>
   );
 
 /** True if the provider is in at least one rotation, each of its rotations has another working member, and none of them failed. */
-export function isCovered(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
+export function isCoveredByRotations(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
   const known = listedRotations(view).map((members) => members.map((member) => member.provider));
   const rotations = (known.length > 0 ? known : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
   const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));

@@ -18,7 +18,7 @@ export function namedProviders(cases: readonly JudgedCase[]): ReadonlySet<string
  * Returns the providers that may have served a test case. If the completion names its provider, that is the only one. If it names none, the
  * providers in `named` are ruled out, because they always identify themselves.
  */
-export function metProviders(testCase: JudgedCase, named: ReadonlySet<string>): readonly string[] {
+export function possibleServingProviders(testCase: JudgedCase, named: ReadonlySet<string>): readonly string[] {
   if (isNodesOwnError(testCase)) return [];
   const served = text(testCase, 'servedProvider');
   if (served !== undefined) return [served];

@@ -23,12 +23,12 @@ export function seriesIn({ seen, ctx }: RunView): readonly Series[] {
 export const seriesAt = (view: RunView, kind: Component['kind'], id: string | undefined): Series | undefined =>
   seriesIn(view).find(({ site }) => site.length === 1 && site[0].kind === kind && site[0].id === id);
 
-export const shownBy = oncePer(({ samples }: Series) => failurePatternOf(samples));
+export const patternOfSeries = oncePer(({ samples }: Series) => failurePatternOf(samples));
 
 /** Returns the pattern in which the requests of a component fail, if there is one. */
 export function patternAt(view: RunView, kind: Component['kind'], id: string | undefined): PatternName | undefined {
   const series = seriesAt(view, kind, id);
-  return series && shownBy(series)?.pattern;
+  return series && patternOfSeries(series)?.pattern;
 }
 
 const failedKeys = oncePer(({ samples }: Series) => new Set(failuresIn(samples).map(({ key }) => key)));
@@ -70,7 +70,7 @@ export function withPattern(view: RunView, claim: Claim): Claim {
   );
   const series =
     relevantSeries.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(relevantSeries, (one) => failedKeys(one).size);
-  const shown = series && shownBy(series);
+  const shown = series && patternOfSeries(series);
   if (series === undefined || shown === undefined) return claim;
   // The parts of a merged run have separate clocks, so patterns over time are not reliable there.
   const pattern = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(shown.pattern) ? shown.pattern : 'some';

@@ -1,6 +1,6 @@
 import { casesOf, failedWith, failsWith, groupedBy, hasCode, hasErrorClass, isOfCheck, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { saysMissing } from '../../model/mysql-missing.js';
+import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { ErrorClass } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
@@ -21,7 +21,7 @@ export const storeSaid = (testCase: JudgedCase, pattern: RegExp): boolean => pat
 
 export const isRedisClusterError = (testCase: JudgedCase): boolean => storeSaid(testCase, REDIS_CLUSTER_ERROR);
 
-export const isMissingInSchema = (testCase: JudgedCase): boolean => saysMissing(text(testCase, 'message'));
+export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(text(testCase, 'message'));
 
 /** True if a statement that this run sent itself failed, as opposed to a request to a node. */
 export const isFailedStatement = (testCase: JudgedCase): boolean =>

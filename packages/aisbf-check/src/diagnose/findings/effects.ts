@@ -2,12 +2,12 @@ import { count, failed, failsWith, hasCode, providersOf, servedNode } from '../.
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isThroughBalancer } from '../facts/case-kinds.js';
 import {
+  balancerReadsExplainedBy,
   failingOn,
+  failsLikeDirectChatOn,
   isBlocked,
   isStreamWithin,
-  likeItsTwinOn,
   readsFrom,
-  responsesFallTo,
   throughBalancer,
   withoutPeers,
 } from '../facts/consequences.js';
@@ -30,7 +30,11 @@ export const balancedChats = ({ view, nodes }: Match, failsAlike: Predicate): re
 /** The chats through the balancer that fail as they do on one of the nodes, or that one of the nodes is known to have failed. */
 export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   nodes.flatMap((node) =>
-    throughBalancer(view, node, (testCase) => likeItsTwinOn(view, node)(testCase) || (failed(testCase) && testCase.factors.node === node)),
+    throughBalancer(
+      view,
+      node,
+      (testCase) => failsLikeDirectChatOn(view, node)(testCase) || (failed(testCase) && testCase.factors.node === node),
+    ),
   );
 
 /** The test cases through the balancer that the nodes are known to have served. */
@@ -38,7 +42,7 @@ export const servedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servedNode(testCase) ?? ''));
 
 /** The reads through the balancer, if the nodes account for their failures. */
-export const balancedReads = ({ view, nodes }: Match): readonly JudgedCase[] => responsesFallTo(view, nodes);
+export const balancedReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
 /** The cache reads that depended on a write through one of the nodes. */
 export const cacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => readsFrom(view, nodes);

@@ -6,7 +6,7 @@ import { singleIdentityFact } from '../describe/identity-text.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
-import { isTurnedAway } from '../facts/partial-failures.js';
+import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { balancedChats, balancedReads, blockedCases } from './effects.js';
@@ -40,11 +40,11 @@ export const nodeRateLimits = {
   firstCheck: "Compare the rate limit settings in {suspect}'s aisbf.json with another node's.",
   detect: {
     component: 'node',
-    where: (testCase, view) => isTurnedAway(testCase) && !isOnBrokenNode(view, testCase),
+    where: (testCase, view) => isClientRateLimited(testCase) && !isOnBrokenNode(view, testCase),
     when: ({ view, failures }) => areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
-      ...balancedChats(match, (chat) => isTurnedAway(chat) || failedWith(chat, 'gateway-error')),
+      ...balancedChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
       ...balancedReads(match),
     ],
     facts: ({ failures }) => [
@@ -74,10 +74,14 @@ export const everyNodeRateLimits = {
   outranks: ['node-rate-limits'],
   detect: {
     component: 'cluster',
-    where: (testCase, view) => isTurnedAway(testCase) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
+    where: (testCase, view) => isClientRateLimited(testCase) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
     when: ({ view, failures }) => areOnEveryWorkingNode(view, failures),
     suspects: rateLimitSetting,
-    explains: (match) => [...match.cases.filter(isTurnedAway).filter(isThroughBalancer), ...blockedCases(match), ...balancedReads(match)],
+    explains: (match) => [
+      ...match.cases.filter(isClientRateLimited).filter(isThroughBalancer),
+      ...blockedCases(match),
+      ...balancedReads(match),
+    ],
     facts: ({ view, failures }) => [
       fact`${counted(failures, 'request')} were rate-limited, on every node`,
       singleIdentityFact(view, failures),

@@ -1,4 +1,4 @@
-import { NOISES, RATES } from './assumptions.js';
+import { FAILURE_RATES, NOISE_RATES } from './assumptions.js';
 import type { Model } from './models.js';
 import type { Partition } from './patterns.js';
 import type { HypothesisGroup } from './suspects.js';
@@ -9,14 +9,14 @@ import type { HypothesisGroup } from './suspects.js';
  *
  * The partition must be the one by all suspects of the model.
  */
-export function accountableIn(
+export function likeliestCauseByStratum(
   { noise, rates, suspects }: Model,
   { of, patterns }: Partition,
 ): (stratum: number) => HypothesisGroup | undefined {
   const byPattern = Array.from({ length: patterns.count }, (_, pattern) => {
-    let [likeliest, highestChance]: [HypothesisGroup | undefined, number] = [undefined, NOISES[noise] ?? 0];
+    let [likeliest, highestChance]: [HypothesisGroup | undefined, number] = [undefined, NOISE_RATES[noise] ?? 0];
     suspects.forEach((suspect, index) => {
-      const chance = (RATES[rates[index] ?? 0] ?? 0) * (patterns.shares[pattern * patterns.suspects + index] ?? 0);
+      const chance = (FAILURE_RATES[rates[index] ?? 0] ?? 0) * (patterns.shares[pattern * patterns.suspects + index] ?? 0);
       if (chance > highestChance) [likeliest, highestChance] = [suspect, chance];
     });
     return likeliest;

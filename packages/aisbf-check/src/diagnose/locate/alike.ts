@@ -39,14 +39,21 @@ const ROUNDING_TOLERANCE = 1e-11;
  * Groups the hypotheses that are aliased, which means that no observation can distinguish them. They cover the same strata with
  * proportional shares, so a different failure rate makes up for the proportion. Random projections avoid a pairwise comparison.
  */
-export function alike(hypotheses: readonly Hypothesis[], stratumCount: number, shares: ShareTable): readonly (readonly Projected[])[] {
+export function groupAliasedHypotheses(
+  hypotheses: readonly Hypothesis[],
+  stratumCount: number,
+  shares: ShareTable,
+): readonly (readonly Projected[])[] {
   const weights = [1, 2].map((seed) => Float64Array.from({ length: stratumCount }, (_, stratum) => randomWeight(stratum, seed * 0x10001)));
   const classes: Projected[][] = [];
   const projections = hypotheses.map((hypothesis) => project(hypothesis, weights, shares.values));
   for (const projection of projections.toSorted((a, b) => a.first - b.first)) {
     const last = classes.at(-1);
     const [representative] = last ?? [];
-    const isSame = representative !== undefined && projection.first - representative.first < ROUNDING_TOLERANCE && Math.abs(projection.second - representative.second) < ROUNDING_TOLERANCE;
+    const isSame =
+      representative !== undefined &&
+      projection.first - representative.first < ROUNDING_TOLERANCE &&
+      Math.abs(projection.second - representative.second) < ROUNDING_TOLERANCE;
     if (isSame) last?.push(projection);
     else classes.push([projection]);
   }

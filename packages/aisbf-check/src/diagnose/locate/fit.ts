@@ -1,5 +1,5 @@
-import { logPriorOfNoises, logPriorOfRates, NOISES, RATES } from './assumptions.js';
-import { logOfSum } from './log-sum.js';
+import { FAILURE_RATES, logPriorOfNoises, logPriorOfRates, NOISE_RATES } from './assumptions.js';
+import { logSumExp } from './log-sum.js';
 import type { Patterns } from './patterns.js';
 
 /** The result of fitting a failure rate to each suspect, and a background noise rate, to the observed counts. */
@@ -26,12 +26,12 @@ interface Point {
  * noise nor any suspect fails it: the noisy-OR model of Pearl (1988), Probabilistic Reasoning in Intelligent Systems, 4.3.2.
  */
 function logLikelihoodsAlong(axis: number, { rates, noise }: Point, { count, suspects, shares, failed, passed }: Patterns): Float64Array {
-  const grid = axis === NOISE_AXIS ? NOISES : RATES;
+  const grid = axis === NOISE_AXIS ? NOISE_RATES : FAILURE_RATES;
   const logs = new Float64Array(grid.length);
   for (let pattern = 0; pattern < count; pattern += 1) {
-    let otherPassChance = axis === NOISE_AXIS ? 1 : 1 - (NOISES[noise] ?? 0);
+    let otherPassChance = axis === NOISE_AXIS ? 1 : 1 - (NOISE_RATES[noise] ?? 0);
     for (let suspect = 0; suspect < suspects; suspect += 1) {
-      if (suspect !== axis) otherPassChance *= 1 - (RATES[rates[suspect] ?? 0] ?? 0) * (shares[pattern * suspects + suspect] ?? 0);
+      if (suspect !== axis) otherPassChance *= 1 - (FAILURE_RATES[rates[suspect] ?? 0] ?? 0) * (shares[pattern * suspects + suspect] ?? 0);
     }
     const share = axis === NOISE_AXIS ? 1 : (shares[pattern * suspects + axis] ?? 0);
     const [failures, successes] = [failed[pattern] ?? 0, passed[pattern] ?? 0];
@@ -87,13 +87,13 @@ function coordinateAscent(start: number, patterns: Patterns): { readonly point: 
 
 /** Fits the failure rates and the noise on a grid. With several suspects the likelihood can have several local maxima, so 2 starts are tried. */
 export function fitRates(patterns: Patterns): Fit {
-  const middle = RATES.length >> 1;
-  const starts = patterns.suspects > 1 ? [RATES.length - 1, middle] : [middle];
+  const middle = FAILURE_RATES.length >> 1;
+  const starts = patterns.suspects > 1 ? [FAILURE_RATES.length - 1, middle] : [middle];
   const { point } = starts.map((start) => coordinateAscent(start, patterns)).reduce((best, one) => (one.height > best.height ? one : best));
   // The integral is approximated by treating the axes as independent around the maximum.
   const noise = logLikelihoodsAlong(NOISE_AXIS, point, patterns);
   const best = noise[point.noise] ?? 0;
   const axes = [NOISE_AXIS, ...point.rates.keys()];
-  const widths = axes.map((axis) => logOfSum(withPrior(logLikelihoodsAlong(axis, point, patterns), axis)) - best);
+  const widths = axes.map((axis) => logSumExp(withPrior(logLikelihoodsAlong(axis, point, patterns), axis)) - best);
   return { ...point, logEvidence: widths.reduce((sum, width) => sum + width, best) };
 }

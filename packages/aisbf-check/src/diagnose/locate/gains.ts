@@ -1,4 +1,4 @@
-import { NOISES, RATES } from './assumptions.js';
+import { FAILURE_RATES, NOISE_RATES } from './assumptions.js';
 import type { Members, ShareTable } from './members.js';
 import type { Model, Models } from './models.js';
 import type { Partition } from './patterns.js';
@@ -19,10 +19,10 @@ function logLikelihoodOfPasses<F extends string>({ strata, shares }: Members, { 
     const share = shares[at] ?? 0;
     byShare[share] = (byShare[share] ?? 0) + (passed[strata[at] ?? 0] ?? 0);
   }
-  const logLikelihoods = new Float64Array(RATES.length);
+  const logLikelihoods = new Float64Array(FAILURE_RATES.length);
   byShare.forEach((count, share) => {
     if (count === 0) return;
-    RATES.forEach((rate, at) => {
+    FAILURE_RATES.forEach((rate, at) => {
       logLikelihoods[at] = (logLikelihoods[at] ?? 0) + count * Math.log(1 - rate * (values[share] ?? 0));
     });
   });
@@ -32,13 +32,13 @@ function logLikelihoodOfPasses<F extends string>({ strata, shares }: Members, { 
 /** The noise has a lower bound, because otherwise one random failure would rule out every model. */
 const [MIN_NOISE, MAX_NOISE] = [0.003, 0.02];
 
-const noiseOf = ({ noise }: Model): number => Math.min(Math.max(NOISES[noise] ?? 0, MIN_NOISE), MAX_NOISE);
+const noiseOf = ({ noise }: Model): number => Math.min(Math.max(NOISE_RATES[noise] ?? 0, MIN_NOISE), MAX_NOISE);
 
 /** Returns the probability that a request passes under the model, for each exposure pattern. */
 const passChances = (model: Model, { patterns: { count, suspects, shares } }: Partition): Float64Array =>
   Float64Array.from({ length: count }, (_, pattern) =>
     model.rates.reduce(
-      (chance, rate, suspect) => chance * (1 - (RATES[rate] ?? 0) * (shares[pattern * suspects + suspect] ?? 0)),
+      (chance, rate, suspect) => chance * (1 - (FAILURE_RATES[rate] ?? 0) * (shares[pattern * suspects + suspect] ?? 0)),
       1 - noiseOf(model),
     ),
   );
@@ -63,14 +63,14 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
       if (cached !== undefined) return cached;
       const chance = chances[Math.floor(rowIndex / width)] ?? 0;
       const share = shares.values[rowIndex % width] ?? 0;
-      const row = Float64Array.from(RATES, (rate) => Math.log((1 - chance * (1 - rate * share)) / (1 - chance)));
+      const row = Float64Array.from(FAILURE_RATES, (rate) => Math.log((1 - chance * (1 - rate * share)) / (1 - chance)));
       rows[rowIndex] = row;
       return row;
     };
     // The strata of a cause fall into few rows, so their failures are summed by row first.
     const sums = new Float64Array(chances.length * width);
     const touched = new Int32Array(sums.length);
-    const of: Gains['of'] = (members, gains = new Float64Array(RATES.length)) => {
+    const of: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
       let count = 0;
       for (let at = 0; at < members.failing; at += 1) {
         const stratum = members.strata[at] ?? 0;

@@ -30,8 +30,12 @@ export function groupLevels<F extends string>(
 }
 
 /** Returns the union of the levels' strata. A request is exposed to a group if it is exposed to any of its levels. */
-export function joined<F extends string>(levels: readonly GroupLevel[], { failing, size }: Strata<F>, shares: ShareTable): Members {
-  const fullShareIndex = shares.placeOf(1);
+export function unionOfGroupLevels<F extends string>(
+  levels: readonly GroupLevel[],
+  { failing, size }: Strata<F>,
+  shares: ShareTable,
+): Members {
+  const fullShareIndex = shares.indexOf(1);
   const sums = new Float64Array(size);
   for (const { members } of levels) {
     for (let at = 0; at < members.strata.length; at += 1) {
@@ -47,7 +51,7 @@ export function joined<F extends string>(levels: readonly GroupLevel[], { failin
     const share = sums[stratum] ?? 0;
     if (share === 0) continue;
     exposedStrata[count] = stratum;
-    shareIndexes[count] = share === 1 ? fullShareIndex : shares.placeOf(Math.min(1, share));
+    shareIndexes[count] = share === 1 ? fullShareIndex : shares.indexOf(Math.min(1, share));
     count += 1;
     if (stratum < failing) failingCount = count;
   }

@@ -1,8 +1,8 @@
-import { logPriorOfRates, RATES } from './assumptions.js';
+import { FAILURE_RATES, logPriorOfRates } from './assumptions.js';
 import type { Gains } from './gains.js';
-import { type GroupLevel, groupLevels, joined } from './group-levels.js';
+import { type GroupLevel, groupLevels, unionOfGroupLevels } from './group-levels.js';
 import type { Hypothesis } from './hypotheses.js';
-import { logOfChoices } from './log-sum.js';
+import { logBinomial } from './log-sum.js';
 import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import { failuresOf, type HypothesisGroup } from './suspects.js';
@@ -41,14 +41,14 @@ export function groupsOf<F extends string>(
 ): Groups {
   const levels = groupLevels(factor, hypotheses, strata);
   const possibleSizeCount = levels.length - 2;
-  const priors = levels.map((_, size) => logPrior - Math.log(possibleSizeCount) - logOfChoices(levels.length, size));
+  const priors = levels.map((_, size) => logPrior - Math.log(possibleSizeCount) - logBinomial(levels.length, size));
   const cache = new Map<string, HypothesisGroup>();
   const suspectOf = (members: readonly GroupLevel[]): HypothesisGroup => {
     const id = groupKey(members);
     const known = cache.get(id);
     if (known !== undefined) return known;
     const sortedLevels = members.map(({ level }) => level).toSorted((a, b) => a - b);
-    const touched = joined(members, strata, shares);
+    const touched = unionOfGroupLevels(members, strata, shares);
     const suspect = {
       id,
       parts: sortedLevels.map(String),
@@ -81,7 +81,7 @@ export function groupsOf<F extends string>(
     propose: (gains) => {
       if (possibleSizeCount < 1) return [];
       const levelGains = levels.map(({ known }) => gains.of(known));
-      const found = RATES.map((_, rate) => bestGroupAtRate(rate, levelGains)).toSorted((a, b) => b.gain - a.gain);
+      const found = FAILURE_RATES.map((_, rate) => bestGroupAtRate(rate, levelGains)).toSorted((a, b) => b.gain - a.gain);
       const distinct = new Map(found.toReversed().map((one) => [groupKey(one.members), one]));
       return [...distinct.values()]
         .toSorted((a, b) => b.gain - a.gain)

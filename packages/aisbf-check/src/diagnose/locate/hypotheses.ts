@@ -22,14 +22,14 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
   const hypothesisIndexes = new Int32Array(capacity);
   const strata = new Int32Array(capacity);
   const shareIndexes = new Uint16Array(capacity);
-  const fullShareIndex = shares.placeOf(1);
+  const fullShareIndex = shares.indexOf(1);
   let used = 0;
   return {
     named,
     put: (hypothesis, stratum, share) => {
       hypothesisIndexes[used] = hypothesis;
       strata[used] = stratum;
-      shareIndexes[used] = share === 1 ? fullShareIndex : shares.placeOf(share);
+      shareIndexes[used] = share === 1 ? fullShareIndex : shares.indexOf(share);
       used += 1;
     },
     toHypotheses: (failing) => {
@@ -69,7 +69,8 @@ function registerPairs<F extends string>({ levels, met, failing }: Strata<F>, ad
       for (let j = i + 1; j < end; j += 1) {
         const [a = 0, b = 0] = [met.levels[i], met.levels[j]];
         const key = keyOf(a, b);
-        if (!hypothesisByPair.has(key) && levels[a]?.factor !== levels[b]?.factor) hypothesisByPair.set(key, addHypothesis(a < b ? [a, b] : [b, a]));
+        if (!hypothesisByPair.has(key) && levels[a]?.factor !== levels[b]?.factor)
+          hypothesisByPair.set(key, addHypothesis(a < b ? [a, b] : [b, a]));
       }
     }
   }

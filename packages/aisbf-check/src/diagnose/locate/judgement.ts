@@ -1,10 +1,10 @@
-import { RATES } from './assumptions.js';
+import { FAILURE_RATES } from './assumptions.js';
 import type { Model } from './models.js';
-import { shareOf, type Weighed } from './posterior.js';
+import { marginalPosterior, type WeightedModel } from './posterior.js';
 import type { HypothesisGroup } from './suspects.js';
 
 /** The confidence that a suspect is a cause, and the alternatives to it. */
-export interface Judgement {
+export interface SuspectAssessment {
   readonly suspect: HypothesisGroup;
   readonly isSure: boolean;
   /** The fraction of the exposed requests that it fails. */
@@ -26,7 +26,7 @@ const MIN_RIVAL_POSTERIOR = 0.002;
 const MAX_RIVALS = 12;
 
 /** Returns the suspects that other plausible models name and the best model does not, with their posterior probabilities, highest first. */
-function rivalsIn(others: readonly Weighed[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
+function rivalsIn(others: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
   const named = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
   for (const { model, share } of others) {
@@ -42,9 +42,14 @@ function rivalsIn(others: readonly Weighed[], best: Model): readonly (readonly [
  *
  * @param certainty the probability that a group has exactly the right members; 1 for other suspects
  */
-export function judge(suspect: HypothesisGroup, best: Model, weighed: readonly Weighed[], certainty: number): Judgement {
-  const share = Math.min(certainty, ...suspect.parts.map((part) => shareOf(part, weighed)));
-  const rate = RATES[best.rates[best.suspects.indexOf(suspect)] ?? 0] ?? 0;
+export function assessSuspect(
+  suspect: HypothesisGroup,
+  best: Model,
+  weighed: readonly WeightedModel[],
+  certainty: number,
+): SuspectAssessment {
+  const share = Math.min(certainty, ...suspect.parts.map((part) => marginalPosterior(part, weighed)));
+  const rate = FAILURE_RATES[best.rates[best.suspects.indexOf(suspect)] ?? 0] ?? 0;
   const others = weighed.filter(({ model, parts }) => model !== best && !suspect.parts.every((part) => parts.has(part)));
   const hasCloseCompetitor = others.some(
     ({ model }) => model.suspects.length <= best.suspects.length && model.logEvidence > best.logEvidence - MIN_LOG_EVIDENCE_MARGIN,

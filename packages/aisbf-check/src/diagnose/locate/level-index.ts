@@ -3,7 +3,7 @@ import type { Level } from './observation.js';
 /** Numbers factor levels (such as node aisbf-2) in the order in which they first appear, so that they can be stored in typed arrays. */
 export interface LevelIndex<F extends string> {
   readonly levels: readonly Level<F>[];
-  placeOf(level: Level<F>): number;
+  indexOf(level: Level<F>): number;
   ofFactor(factor: F): readonly number[];
 }
 
@@ -12,7 +12,7 @@ export function levelIndex<F extends string>(): LevelIndex<F> {
   const indexesByFactor = new Map<F, Map<string, number>>();
   return {
     levels,
-    placeOf: ({ factor, level }) => {
+    indexOf: ({ factor, level }) => {
       let indexes = indexesByFactor.get(factor);
       if (indexes === undefined) {
         indexes = new Map();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Located, locate as locateAmong } from './locate.js';
-import type { Met, Observation } from './observation.js';
+import type { LevelExposure, Observation } from './observation.js';
 
 const nodes = ['north', 'south', 'east', 'west', 'centre'];
 const users = ['ada', 'ben', 'eve'];
@@ -19,7 +19,7 @@ interface Request {
 
 const requests: readonly Request[] = nodes.flatMap((node) => users.flatMap((user) => routes.map((route) => ({ node, user, route }))));
 
-const metBy = ({ node, user, route }: Request): readonly Met<Factor>[] => [
+const metBy = ({ node, user, route }: Request): readonly LevelExposure<Factor>[] => [
   { factor: 'node', level: node },
   { factor: 'user', level: user },
   { factor: 'route', level: route },
@@ -139,7 +139,9 @@ describe('locate', () => {
     const inOrder = [...requests, ...requests].map((request, at): Observation<Factor> => {
       const shuffled = requests[(at * 37) % requests.length] ?? request;
       // Multiples of the true period fail always as well, but each explains only a part.
-      const periods = [2, 3, 6, 9].map((length): Met<Factor> => ({ factor: 'order', level: `every ${length} from ${at % length}` }));
+      const periods = [2, 3, 6, 9].map(
+        (length): LevelExposure<Factor> => ({ factor: 'order', level: `every ${length} from ${at % length}` }),
+      );
       return { met: [...metBy(shuffled), ...periods], failed: at % 3 === 1 ? 1 : 0, of: 1 };
     });
     expect(brief(locate(inOrder))).toEqual(['attributed every 3 from 1']);

@@ -1,8 +1,8 @@
-import { accountableIn } from './accounts.js';
+import { likeliestCauseByStratum } from './accounts.js';
 import { investigate, type LocateOptions } from './investigate.js';
-import { judge } from './judgement.js';
+import { assessSuspect } from './judgement.js';
 import type { Level, Observation } from './observation.js';
-import { weigh } from './posterior.js';
+import { computePosterior } from './posterior.js';
 import { stratify } from './strata.js';
 
 /** A cause affects the requests that have all these levels. Levels of the same factor are alternatives. An empty list means all requests. */
@@ -47,18 +47,19 @@ export function locate<F extends string>(observations: readonly Observation<F>[]
   const strata = stratify(observations);
   if (strata.failing === 0) return [];
   const { models, groups, gainsOf, best } = investigate(strata, options);
-  const weighed = weigh(models.all());
+  const weighed = computePosterior(models.all());
   if (best.suspects.length === 0) return [attributeToNoise(observations, weighed[0]?.share ?? 1)];
   const rankOf = ({ factor }: Level<F>): number => options.factors.indexOf(factor);
   const levelsAt = (levels: readonly number[]): LocatedCause<F> =>
     levels.flatMap((level) => strata.levels[level] ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
-  const accountable = accountableIn(best, models.partitionOf(best));
+  const accountable = likeliestCauseByStratum(best, models.partitionOf(best));
   const causeByObservation = strata.of.map((stratum) => (stratum === undefined ? undefined : accountable(stratum)));
   return best.suspects.map((suspect, suspectIndex): Located<F> => {
     const modelWithoutSuspect = models.of(best.suspects.filter((one) => one !== suspect));
-    const memberships = suspect.parts.length === 1 ? [] : groups.membershipsOf(suspect, best.rates[suspectIndex] ?? 0, gainsOf(modelWithoutSuspect));
+    const memberships =
+      suspect.parts.length === 1 ? [] : groups.membershipsOf(suspect, best.rates[suspectIndex] ?? 0, gainsOf(modelWithoutSuspect));
     const certainty = memberships.reduce((product, { doubt }) => product * (1 - doubt), 1);
-    const { isSure, rate, share, rivals } = judge(suspect, best, weighed, certainty);
+    const { isSure, rate, share, rivals } = assessSuspect(suspect, best, weighed, certainty);
     const [cause = [], ...aliases] = suspect.alternatives;
     return {
       kind: !isSure ? 'ambiguous' : cause.length === 0 ? 'everything' : aliases.length > 0 ? 'aliased' : 'attributed',

@@ -12,7 +12,7 @@ export interface Members {
 /** Interns exposure shares: the probabilities that a request was exposed to a cause. Few are distinct, so sums can be kept for each value. */
 export interface ShareTable {
   readonly values: readonly number[];
-  placeOf(share: number): number;
+  indexOf(share: number): number;
 }
 
 export function shareTable(): ShareTable {
@@ -20,7 +20,7 @@ export function shareTable(): ShareTable {
   const indexes = new Map<number, number>();
   return {
     values,
-    placeOf: (share) => {
+    indexOf: (share) => {
       // Rounding hides the floating-point error between products of the same numbers in a different order.
       const rounded = Math.fround(share);
       const index = indexes.get(rounded) ?? values.length;

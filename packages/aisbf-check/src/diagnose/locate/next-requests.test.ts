@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { informativeRequests } from './next-requests.js';
-import type { Met, Observation } from './observation.js';
+import type { LevelExposure, Observation } from './observation.js';
 
 type Factor = 'node' | 'user';
 const options = { factors: ['node', 'user'] as const };
 
-const met = (node: string, user: string): readonly Met<Factor>[] => [
+const met = (node: string, user: string): readonly LevelExposure<Factor>[] => [
   { factor: 'node', level: node },
   { factor: 'user', level: user },
 ];

@@ -1,7 +1,7 @@
-import { NOISES, RATES } from './assumptions.js';
+import { FAILURE_RATES, NOISE_RATES } from './assumptions.js';
 import { investigate, type LocateOptions } from './investigate.js';
 import type { Level, Observation } from './observation.js';
-import { type Weighed, weigh } from './posterior.js';
+import { computePosterior, type WeightedModel } from './posterior.js';
 import { stratify } from './strata.js';
 
 /** A request that could be sent, described by the factor levels that it would be exposed to. */
@@ -29,15 +29,17 @@ const byFactor = <F extends string>(levels: readonly Level<F>[]): readonly (read
   [...new Set(levels.map(({ factor }) => factor))].map((factor) => levels.filter((one) => one.factor === factor));
 
 /** Expands a model into one forecast for each combination of aliased causes, because a new request may distinguish them. */
-function forecastsOf<F extends string>({ model, share }: Weighed, levels: readonly Level<F>[]): readonly Forecast<F>[] {
-  const noise = NOISES[model.noise] ?? 0;
+function forecastsOf<F extends string>({ model, share }: WeightedModel, levels: readonly Level<F>[]): readonly Forecast<F>[] {
+  const noise = NOISE_RATES[model.noise] ?? 0;
   return model.suspects.reduce<readonly Forecast<F>[]>(
     (forecasts, { alternatives }, suspectIndex) => {
       const aliasedCauses = alternatives.slice(0, MAX_ALTERNATIVES).map((places) => ({
         levels: byFactor(places.flatMap((place) => levels[place] ?? [])),
-        rate: RATES[model.rates[suspectIndex] ?? 0] ?? 0,
+        rate: FAILURE_RATES[model.rates[suspectIndex] ?? 0] ?? 0,
       }));
-      return forecasts.flatMap((one) => aliasedCauses.map((cause) => ({ ...one, share: one.share / aliasedCauses.length, causes: [...one.causes, cause] })));
+      return forecasts.flatMap((one) =>
+        aliasedCauses.map((cause) => ({ ...one, share: one.share / aliasedCauses.length, causes: [...one.causes, cause] })),
+      );
     },
     [{ share, noise, causes: [] }],
   );
@@ -52,7 +54,8 @@ function exposureProbability<F extends string>(
   return levels.reduce((product, factorLevels) => {
     const [first] = factorLevels;
     if (first === undefined || product === 0) return product;
-    if (unknown.includes(first.factor)) return product * Math.min(1, factorLevels.length / (sizes.get(first.factor) ?? factorLevels.length));
+    if (unknown.includes(first.factor))
+      return product * Math.min(1, factorLevels.length / (sizes.get(first.factor) ?? factorLevels.length));
     const shares = met.filter((one) => factorLevels.some(({ factor, level }) => one.factor === factor && one.level === level));
     const exposure = shares.reduce((sum, { share = 1 }) => sum + share, 0);
     return product * Math.min(1, exposure);
@@ -78,7 +81,7 @@ export function informativeRequests<F extends string>(
 ): readonly number[] {
   const strata = stratify(observations);
   if (strata.failing === 0) return [];
-  const forecasts = weigh(investigate(strata, options).models.all())
+  const forecasts = computePosterior(investigate(strata, options).models.all())
     .slice(0, MAX_MODELS)
     .flatMap((weighed) => forecastsOf(weighed, strata.levels))
     .toSorted((a, b) => b.share - a.share)
@@ -88,7 +91,10 @@ export function informativeRequests<F extends string>(
   const gainOf = (candidate: Candidate<F>): number => {
     let [failureProbability, conditionalEntropy] = [0, 0];
     for (const { share, noise, causes } of forecasts) {
-      const passes = causes.reduce((product, cause) => product * (1 - cause.rate * exposureProbability(candidate, cause, sizes)), 1 - noise);
+      const passes = causes.reduce(
+        (product, cause) => product * (1 - cause.rate * exposureProbability(candidate, cause, sizes)),
+        1 - noise,
+      );
       failureProbability += (share / totalShare) * (1 - passes);
       conditionalEntropy += (share / totalShare) * entropyOf(1 - passes);
     }

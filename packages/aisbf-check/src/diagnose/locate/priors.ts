@@ -1,4 +1,4 @@
-import { KINDS } from './assumptions.js';
+import { CAUSE_KIND_WEIGHTS } from './assumptions.js';
 import type { Strata } from './strata.js';
 
 export interface Priors {
@@ -16,11 +16,13 @@ export function priorsOf<F extends string>({ levels }: Strata<F>, choices?: Read
   const sizes = new Map<F, number>();
   for (const { factor } of levels) sizes.set(factor, (sizes.get(factor) ?? 0) + 1);
   const pairs = (sizes.size * (sizes.size - 1)) / 2;
-  const totalWeight = KINDS.everything + KINDS.level * sizes.size + KINDS.pair * pairs + KINDS.group;
-  const weights = [KINDS.everything, KINDS.level, KINDS.pair];
+  const totalWeight =
+    CAUSE_KIND_WEIGHTS.everything + CAUSE_KIND_WEIGHTS.level * sizes.size + CAUSE_KIND_WEIGHTS.pair * pairs + CAUSE_KIND_WEIGHTS.group;
+  const weights = [CAUSE_KIND_WEIGHTS.everything, CAUSE_KIND_WEIGHTS.level, CAUSE_KIND_WEIGHTS.pair];
   const logSizes = levels.map(({ factor }) => Math.log(choices?.[factor] ?? sizes.get(factor) ?? 1));
   return {
-    logOf: (causeLevels) => causeLevels.reduce((log, level) => log - (logSizes[level] ?? 0), Math.log((weights[causeLevels.length] ?? 0) / totalWeight)),
-    logOfGroups: Math.log(KINDS.group / totalWeight),
+    logOf: (causeLevels) =>
+      causeLevels.reduce((log, level) => log - (logSizes[level] ?? 0), Math.log((weights[causeLevels.length] ?? 0) / totalWeight)),
+    logOfGroups: Math.log(CAUSE_KIND_WEIGHTS.group / totalWeight),
   };
 }

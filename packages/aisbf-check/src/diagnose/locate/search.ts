@@ -4,7 +4,7 @@ import type { Groups } from './groups.js';
 import type { Model, Models } from './models.js';
 import { EVERYTHING, type HypothesisGroup } from './suspects.js';
 
-export interface Field {
+export interface SearchSpace {
   readonly models: Models;
   readonly suspects: readonly HypothesisGroup[];
   readonly groups: Groups;
@@ -39,7 +39,7 @@ function bestOf(proposals: readonly Proposal[], count: number): readonly Proposa
 }
 
 /** Returns a cached function that lists the suspects worth adding to a model, best first. */
-function proposer({ suspects, groups, gainsOf }: Field): (model: Model) => readonly Proposal[] {
+function proposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) => readonly Proposal[] {
   const cache = new Map<Model, readonly Proposal[]>();
   const buffer = new Float64Array(logPriorOfRates.length);
   const propose = (model: Model): readonly Proposal[] => {
@@ -94,7 +94,7 @@ function beamSearch(empty: Model, extensionsOf: Extensions): Model {
 }
 
 /** Returns the models one step away: a cause is removed, one is replaced, two are replaced by one, or one is added. */
-function neighboursOf(model: Model, { models }: Field, extensionsOf: Extensions): readonly Model[] {
+function neighboursOf(model: Model, { models }: SearchSpace, extensionsOf: Extensions): readonly Model[] {
   const { suspects } = model;
   const around = (base: Model, limit: number, maxGap: number): readonly Model[] => [base, ...extensionsOf(base, limit, maxGap)];
   const without = (...removed: readonly HypothesisGroup[]): Model => models.of(suspects.filter((suspect) => !removed.includes(suspect)));
@@ -121,7 +121,7 @@ function hillClimb(start: Model, neighbours: (model: Model) => readonly Model[])
  * Finds the model (set of suspected causes) that best explains the failure counts, by beam search and then hill climbing. Every fitted model
  * stays in `models`. "Everything fails sometimes" partly mimics several causes and would mislead the beam search, so it is a separate start.
  */
-export function search(space: Field): Model {
+export function search(space: SearchSpace): Model {
   const { models, suspects } = space;
   const proposalsFor = proposer(space);
   const extensions =

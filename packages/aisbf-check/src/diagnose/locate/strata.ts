@@ -13,13 +13,13 @@ export interface Strata<F extends string> {
   readonly passed: Float64Array;
   /** The stratum of each observation, or undefined if that stratum has no failures. */
   readonly of: readonly (number | undefined)[];
-  readonly met: Met;
+  readonly met: StratumExposures;
   /** For each stratum, the possible levels of the factors whose level is unknown. */
   readonly guesses: readonly (readonly Guess[])[];
 }
 
 /** The level indexes and exposure probabilities of all strata, in flat arrays. Those of stratum `s` run from `starts[s]` to `ends[s]`. */
-export interface Met {
+export interface StratumExposures {
   readonly starts: Int32Array;
   readonly ends: Int32Array;
   readonly levels: Int32Array;
@@ -76,7 +76,7 @@ export function stratify<F extends string>(observations: readonly Observation<F>
     const start = end;
     let key = unknown.join();
     for (const exposure of met) {
-      const [level, share] = [index.placeOf(exposure), exposure.share ?? 1];
+      const [level, share] = [index.indexOf(exposure), exposure.share ?? 1];
       levels[end] = level;
       shares[end] = share;
       end += 1;

@@ -1,6 +1,6 @@
-import { alike, type Projected } from './alike.js';
+import { groupAliasedHypotheses, type Projected } from './alike.js';
 import type { Hypothesis } from './hypotheses.js';
-import { logOfSum } from './log-sum.js';
+import { logSumExp } from './log-sum.js';
 import type { Members, ShareTable } from './members.js';
 import type { Priors } from './priors.js';
 import type { Strata } from './strata.js';
@@ -61,7 +61,7 @@ export function suspectsOf<F extends string>(
   const ranks = strata.levels.map(({ factor }) => factors.indexOf(factor));
   const rankOf = ({ levels }: Hypothesis): number => levels.reduce((sum, level) => sum + (ranks[level] ?? 0), 0);
   const isScope = (level: number): boolean => strata.levels[level]?.factor === scope;
-  return alike(hypotheses, strata.size, shares)
+  return groupAliasedHypotheses(hypotheses, strata.size, shares)
     .map((members) => simplestOf(members, rankOf))
     .toSorted(([a], [b]) => (a?.place ?? 0) - (b?.place ?? 0))
     .flatMap((simplest): readonly HypothesisGroup[] => {
@@ -74,7 +74,7 @@ export function suspectsOf<F extends string>(
           alternatives: simplest.map(({ levels }) => levels),
           members: lead.members,
           failures: failuresOf(lead.members, strata.failed),
-          logPrior: logOfSum(simplest.map(({ levels }) => priors.logOf(levels))),
+          logPrior: logSumExp(simplest.map(({ levels }) => priors.logOf(levels))),
         },
       ];
     });

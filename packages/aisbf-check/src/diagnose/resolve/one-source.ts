@@ -16,7 +16,7 @@ import type { Series } from '../../patterns/series.js';
 import { sourcesIn } from '../../patterns/sources.js';
 import { isBlocked } from '../facts/consequences.js';
 import { neededStores } from '../facts/needed-stores.js';
-import { isNamedBy, restsOn, seriesIn, shownBy, suspectsAt } from '../facts/shown-patterns.js';
+import { isNamedBy, patternOfSeries, restsOn, seriesIn, suspectsAt } from '../facts/shown-patterns.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
@@ -49,7 +49,7 @@ function generalClaim(source: Series): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const [message, times] = maxBy(Object.entries(countBy(failuresIn(source.samples), (one) => one.said ?? '')), ([, n]) => n) ?? [];
   return makeClaim('one-source', {
-    finding: { id: 'requests-fail', variants: [site, shownBy(source)?.pattern], values: {} },
+    finding: { id: 'requests-fail', variants: [site, patternOfSeries(source)?.pattern], values: {} },
     suspects: suspectsAt(source),
     facts: [`${times} x ${message}`],
     explains: [],

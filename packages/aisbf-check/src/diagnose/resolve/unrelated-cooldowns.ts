@@ -1,7 +1,7 @@
 import { casesNamed, failed, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isProviderCode } from '../facts/controls.js';
-import { isResting } from '../locate/cases/observations.js';
+import { isBlockedByCooldown } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
 /** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
@@ -14,7 +14,7 @@ const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boo
  * claim that explains no failure, if there is one.
  */
 export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const cooldowns = new Set(view.cells.filter(isResting).map(({ id }) => id));
+  const cooldowns = new Set(view.cells.filter(isBlockedByCooldown).map(({ id }) => id));
   if (cooldowns.size === 0) return claims;
   const explained = claims.map((claim) => casesNamed(view, claim.explains));
   const explainedWithoutFailure = new Set(explained.filter((cases) => !cases.some(failed)).flatMap((cases) => cases.map(({ id }) => id)));

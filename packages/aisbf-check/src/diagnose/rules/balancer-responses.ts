@@ -15,7 +15,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { type Shown, sampleOf } from '../../patterns/sample.js';
+import { type DetectedPattern, sampleOf } from '../../patterns/sample.js';
 import { evenWaitFacts } from '../describe/balancer-text.js';
 import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
 import { inTheirWords } from '../describe/in-their-words.js';
@@ -24,7 +24,7 @@ import { classifyBalancerErrors, classifyNoUpstream, MIN_LIMIT_MS, saysNoUpstrea
 import { isBlocked } from '../facts/consequences.js';
 import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
-import { sickNodes } from '../facts/node-states.js';
+import { brokenNodes } from '../facts/node-states.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -45,7 +45,7 @@ const NODES_RESPOND_FACT = 'the nodes respond to the same requests when they are
 function isRelayedFromNode(view: RunView, { http }: Responded): boolean {
   const { servedBy } = http;
   const reached = servedBy?.node === undefined ? nodesOf(view) : [servedBy.node];
-  const sick = sickNodes(view);
+  const sick = brokenNodes(view);
   return reached.some(
     (node) =>
       sick.has(node) ||
@@ -95,7 +95,7 @@ const claimIfAnyFailed = (
   return explains.some(failed) ? [againstBalancer('balancer-responses', view, { comparedWith: 'same-checks', explains, ...parts })] : [];
 };
 
-const patternOfErrors = (all: readonly Responded[], errors: readonly Responded[]): Shown | undefined =>
+const patternOfErrors = (all: readonly Responded[], errors: readonly Responded[]): DetectedPattern | undefined =>
   failurePatternOf(all.map((one) => sampleOf(one, errors.includes(one))));
 
 /** Returns the 429 responses, and the other rejections whose timing fits a rate limit. */

@@ -12,7 +12,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { comparisonOf } from '../describe/balancer-text.js';
 import { probeBalancer } from '../describe/follow-up.js';
-import { isBlocked, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import { balancerReadsExplainedBy, isBlocked, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 import { againstBalancer } from './balancer-claim.js';
@@ -56,7 +56,7 @@ function cannotReach(view: RunView): readonly Claim[] {
       ],
       next: probeBalancer(view, 2 * nodes.length + 2),
       explains: [
-        ...responsesFallTo(view, lost),
+        ...balancerReadsExplainedBy(view, lost),
         ...lost.flatMap((node) => throughBalancer(view, node, gotNoNodeResponse)),
         ...view.cells.filter(
           (testCase) =>

@@ -17,7 +17,7 @@ import type { TestCase } from '../../model/test-case.js';
 import { showCertificate } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { briefly } from '../describe/suspect-names.js';
-import { failingOn, isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import { balancerReadsExplainedBy, failingOn, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -101,7 +101,7 @@ function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readon
       ...failingOn(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
       ...throughBalancer(view, node, failedToConnect),
     ]),
-    ...(nodes.length === 0 ? [] : [...responsesFallTo(view, nodes), ...readsFrom(view, nodes)]),
+    ...(nodes.length === 0 ? [] : [...balancerReadsExplainedBy(view, nodes), ...readsFrom(view, nodes)]),
     ...view.cells.filter(
       (testCase) =>
         !isOfCheck(testCase, 'tls') && ofBalancer && testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase)),

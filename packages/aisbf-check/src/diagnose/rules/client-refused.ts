@@ -1,5 +1,5 @@
 import { partition, sumBy, union } from 'es-toolkit';
-import { limitIn, MIN_BURST } from '../../contracts/client-limits.js';
+import { clientRateLimitIn, MIN_BURST } from '../../contracts/client-limits.js';
 import type { Responded } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
@@ -10,7 +10,7 @@ import { pathRoot } from '../../model/path-root.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { withoutPeers } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
-import { isTurnedAway } from '../facts/partial-failures.js';
+import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -20,7 +20,8 @@ const BALANCER = 'balancer';
 const MIN_REJECTIONS = 5;
 
 const timesSlowed = (view: RunView, { request }: Responded): number => view.seen.get(request.key)?.admission?.limited?.times ?? 0;
-const isLimit = ({ http, request }: Responded): boolean => limitIn(http)?.isCertain === true && request.bearer.kind !== 'rate-limit';
+const isLimit = ({ http, request }: Responded): boolean =>
+  clientRateLimitIn(http)?.isCertain === true && request.bearer.kind !== 'rate-limit';
 const metLimit = (view: RunView) => (one: Responded) => isLimit(one) || timesSlowed(view, one) > 0;
 
 /** Returns the rate-limit rejections at a target, if the limit first allowed a burst that is large enough for an application. */
@@ -45,7 +46,7 @@ function bannedAt(view: RunView, target: string): readonly Responded[] {
 function passedOnByBalancer(view: RunView): readonly Responded[] {
   const allServedAtFirst = nodesOf(view).every((node) => limitedAt(view, node).length > 0);
   return allServedAtFirst
-    ? exchangesWith(view, BALANCER).filter((exchange) => isLimit(exchange) && limitIn(exchange.http)?.by === 'node')
+    ? exchangesWith(view, BALANCER).filter((exchange) => isLimit(exchange) && clientRateLimitIn(exchange.http)?.by === 'node')
     : [];
 }
 
@@ -93,7 +94,7 @@ function refusalClaims(view: RunView, isOnEveryNode: boolean): readonly Claim[] 
 function slowingNode(view: RunView, [node, another]: readonly string[]): readonly Claim[] {
   if (node === undefined || another !== undefined || nodesOf(view).length < 2) return [];
   const times = sumBy(exchangesWith(view, node), (one) => timesSlowed(view, one));
-  if (times < MIN_REJECTIONS || directCasesOn(view, node).some(isTurnedAway)) return [];
+  if (times < MIN_REJECTIONS || directCasesOn(view, node).some(isClientRateLimited)) return [];
   const facts = [`${node} rejected ${plural(times, 'request')} as too many, and served them at a slower pace; other nodes rejected none`];
   const finding = { id: 'node-rate-limits', variant: 'slows' } as const;
   const claim = makeClaim('client-refused', { finding, suspects: [nodeSuspect(node)], facts, explains: [] });

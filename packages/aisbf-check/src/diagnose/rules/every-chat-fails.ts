@@ -1,10 +1,10 @@
 import { directChats, failedWith, hasCode, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorsInTheirWords } from '../describe/in-their-words.js';
-import { isBlocked, responsesFallTo } from '../facts/consequences.js';
+import { balancerReadsExplainedBy, isBlocked } from '../facts/consequences.js';
 import { prevailingClass } from '../facts/error-classes.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
-import { sickNodes, timedOut } from '../facts/node-states.js';
+import { brokenNodes, timedOut } from '../facts/node-states.js';
 import { everything } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -43,7 +43,7 @@ const codesOf = (cases: readonly JudgedCase[]): string =>
     .join(', ');
 
 function propose(view: RunView): readonly Claim[] {
-  const sick = sickNodes(view);
+  const sick = brokenNodes(view);
   const nodes = nodesOf(view).filter((node) => !sick.has(node));
   const chats = directChats(view).filter(({ cell }) => nodes.includes(cell.node ?? ''));
   const failures = chats.filter(isBroken);
@@ -65,7 +65,7 @@ function propose(view: RunView): readonly Claim[] {
       explains: [
         ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),
         ...view.cells.filter(isBlocked),
-        ...responsesFallTo(view, nodes),
+        ...balancerReadsExplainedBy(view, nodes),
       ],
       comparedWith: 'same-checks',
       ...alternatives(variant, providers),

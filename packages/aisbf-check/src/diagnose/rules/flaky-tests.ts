@@ -4,7 +4,7 @@ import { casesNamed, casesOf, count, groupedBy, providersOf, unique } from '../.
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import { inFull } from '../describe/suspect-names.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import { everything } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
@@ -38,7 +38,7 @@ function isLateFromLoad({ record }: RunView, testCase: JudgedCase): boolean {
 
 /** A component that is reported as slow or stalling also delays some first tries, so these need no finding of their own. */
 const isLateFrom = (testCase: JudgedCase, delays: readonly Claim[]): boolean =>
-  count(testCase, 'max') > 0 && delays.some(({ finding }) => takesPart(testCase, finding.culprits));
+  count(testCase, 'max') > 0 && delays.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
 
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
   const shared = sharedBy(flaky, casesOf(view, check));

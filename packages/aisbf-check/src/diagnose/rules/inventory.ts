@@ -20,7 +20,7 @@ import { oncePer } from '../../model/once.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { inFull } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
-import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import { balancerReadsExplainedBy, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
 import { openNodes } from '../facts/node-states.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -113,7 +113,7 @@ function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
         ...alsoExplains,
         ...effectsOfDrift(view, node, differences),
       ]),
-      ...responsesFallTo(view, nodes),
+      ...balancerReadsExplainedBy(view, nodes),
     ],
   });
 }
@@ -126,7 +126,7 @@ function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly
   return gaps.map((gap) => {
     const ofGap = differencesOf(gap, differences);
     const otherRoutes = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
-    const effects = [...gap.lacking.flatMap((node) => effectsOfDrift(view, node, ofGap)), ...responsesFallTo(view, gap.lacking)];
+    const effects = [...gap.lacking.flatMap((node) => effectsOfDrift(view, node, ofGap)), ...balancerReadsExplainedBy(view, gap.lacking)];
     return configGapClaim(
       view,
       gap,

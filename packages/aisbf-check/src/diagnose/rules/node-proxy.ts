@@ -1,11 +1,11 @@
 import type { Responded } from '../../contracts/exchange.js';
-import { areClosedInFront } from '../../contracts/exchange.js';
+import { areInterceptedByGateway } from '../../contracts/exchange.js';
 import { count, directCasesOn, directChats, failed, failedWith, groupedBy, nodesOf, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { scopeFacts } from '../describe/scope-text.js';
-import { isBlocked, responsesFallTo, throughBalancer, withoutPeers } from '../facts/consequences.js';
+import { balancerReadsExplainedBy, isBlocked, throughBalancer, withoutPeers } from '../facts/consequences.js';
 import { mostFrequentResponse } from '../facts/error-responses.js';
 import { scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
@@ -41,7 +41,7 @@ function closedPaths(view: RunView, nodes: readonly string[]): readonly string[]
   // A node that rejects a large body unread closes the connection, and the proxy says 502.
   const all = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
   const paths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
-  const isOnPurpose = paths.every(([, exchanges]) => areClosedInFront(exchanges) && !exchanges.some(isChat));
+  const isOnPurpose = paths.every(([, exchanges]) => areInterceptedByGateway(exchanges) && !exchanges.some(isChat));
   return isOnPurpose && all.some(isChat) && !directChats(view).some((one) => failedWith(one, 'no-answer'))
     ? unique(paths.map(([path]) => pathRoot(path)))
     : [];
@@ -74,7 +74,7 @@ function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlocked),
       ...withoutPeers(view),
-      ...responsesFallTo(view, nodes),
+      ...balancerReadsExplainedBy(view, nodes),
     ],
     comparedWith: 'same-checks',
   });
@@ -117,7 +117,7 @@ export const nodeProxy: Rule = {
             ...directCasesOn(view, node).filter(isBlocked),
             ...throughBalancer(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
           ]),
-          ...responsesFallTo(view, nodes),
+          ...balancerReadsExplainedBy(view, nodes),
         ],
         comparedWith: 'same-checks',
       }),

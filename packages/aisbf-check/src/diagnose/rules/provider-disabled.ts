@@ -1,9 +1,9 @@
 import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { controlsOf, type Standing, standings } from '../facts/controls.js';
-import { failingNodes, sickNodes } from '../facts/node-states.js';
-import { overProvider } from '../facts/over-provider.js';
+import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
+import { brokenNodes, failingNodes } from '../facts/node-states.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -17,7 +17,7 @@ function directCallsTo(view: RunView, provider: string, nodes: readonly string[]
 }
 
 /** True if other nodes completed chats both before and after this node's rejections. That rules out a shared cooldown that ended in between. */
-function othersCompletedAround(view: RunView, { provider, working }: Standing, node: string): boolean {
+function othersCompletedAround(view: RunView, { provider, working }: ProviderStatus, node: string): boolean {
   const refused = directCallsTo(view, provider, [node]).map(({ atMs }) => atMs);
   const others = directCallsTo(view, provider, working).map(({ atMs }) => atMs);
   return (
@@ -31,7 +31,7 @@ const hasFailedCall = (view: RunView, provider: string): boolean =>
     (control) => control.provider === provider && typeof control.outcome === 'object' && failingNodes(view).has(control.node),
   );
 
-function claimFor(view: RunView, standing: Standing, node: string): Claim {
+function claimFor(view: RunView, standing: ProviderStatus, node: string): Claim {
   const isConfirmed = othersCompletedAround(view, standing, node);
   return makeClaim('provider-disabled', {
     finding: {
@@ -46,7 +46,7 @@ function claimFor(view: RunView, standing: Standing, node: string): Claim {
         ? `other nodes completed over ${standing.provider} before and after ${node} rejected it`
         : 'the order of the requests does not rule out a cooldown of all nodes that ended in between: run it again',
     ],
-    explains: overProvider(view, standing.provider, node),
+    explains: casesExplainedByProvider(view, standing.provider, node),
     ...(isConfirmed ? {} : { attribution: 'ambiguous' as const }),
   });
 }
@@ -58,9 +58,9 @@ function claimFor(view: RunView, standing: Standing, node: string): Claim {
 export const providerDisabled: Rule = {
   id: 'provider-disabled',
   propose(view) {
-    const sick = sickNodes(view);
+    const sick = brokenNodes(view);
     if (directChats(view).length === 0) return [];
-    return standings(controlsOf(view).filter(({ node }) => !sick.has(node)))
+    return providerStatuses(controlsOf(view).filter(({ node }) => !sick.has(node)))
       .filter(({ working, cooling }) => working.length > 0 && cooling.length > 0)
       .flatMap((standing) =>
         standing.cooling

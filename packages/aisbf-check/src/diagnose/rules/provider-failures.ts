@@ -4,11 +4,11 @@ import { ERROR_ADVICE } from '../describe/error-advice.js';
 import { errorsInTheirWords, inTheirWords } from '../describe/in-their-words.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { inFull } from '../describe/suspect-names.js';
-import type { Standing } from '../facts/controls.js';
+import type { ProviderStatus } from '../facts/controls.js';
 import { prevailingClass } from '../facts/error-classes.js';
-import { overProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { causeIn, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
-import { isCovered, routesGoOn, routesNaming, routesWithoutProvider } from '../facts/rotations.js';
+import { isCoveredByRotations, routesNaming, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
@@ -27,7 +27,7 @@ const idFor = (codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id
   'provider-down';
 
 /** Returns the failed calls to a group of providers, and classifies their failure. */
-function failureOf(view: RunView, group: readonly Standing[]) {
+function failureOf(view: RunView, group: readonly ProviderStatus[]) {
   const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
   const status = commonStatusOf(calls);
   const errorClass = prevailingClass(calls)?.id;
@@ -77,7 +77,7 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
-function probesFact(group: readonly Standing[], { id, isUsers }: FailureKind): string {
+function probesFact(group: readonly ProviderStatus[], { id, isUsers }: FailureKind): string {
   const names = inFull(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
   const codes = unique(group.flatMap((standing) => standing.codes)).join(', ');
@@ -95,15 +95,15 @@ const listFact = (label: string, items: readonly string[]): readonly string[] =>
  *
  * @param broken all providers that complete through no node
  */
-export function failingProviders(view: RunView, group: readonly Standing[], broken: ReadonlySet<string>): Claim {
+export function failingProviders(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
   const { calls, kind } = failureOf(view, group);
-  const covered = kind.id === 'provider-down' && providers.every((provider) => isCovered(view, provider, broken));
-  const isSpared = !kind.isEmpty && providers.every((provider) => routesGoOn(view, provider, broken));
+  const covered = kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
+  const isSpared = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
   const direct = providers.flatMap((provider) => routesNaming(view, provider));
   const indirect = routesOver(view, providers).filter((route) => !direct.includes(route));
   const dead = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirect.includes(route)) : [];
-  const explains = unique(providers.flatMap((provider) => overProvider(view, provider)));
+  const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
   const errorsOfCases = errorsInTheirWords(view, explains.filter(failed));
   const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${inTheirWords(calls)}`];
   const cooling = unique(group.flatMap((standing) => standing.cooling));
@@ -133,10 +133,14 @@ export function failingProviders(view: RunView, group: readonly Standing[], brok
  * Puts the failing providers into one group for each cause. If all shared providers fail alike, or all providers of users, that is one cause.
  * If both kinds fail, `every-chat-fails` says so.
  */
-export function groupsByCause(view: RunView, down: readonly Standing[], all: readonly Standing[]): readonly (readonly Standing[])[] {
-  const isUsers = ({ provider }: Standing): boolean => isUsersProvider(view, provider);
+export function groupsByCause(
+  view: RunView,
+  down: readonly ProviderStatus[],
+  all: readonly ProviderStatus[],
+): readonly (readonly ProviderStatus[])[] {
+  const isUsers = ({ provider }: ProviderStatus): boolean => isUsersProvider(view, provider);
   const working = all.filter((standing) => standing.working.length > 0);
-  const haveOneCause = (providers: readonly Standing[]): boolean => {
+  const haveOneCause = (providers: readonly ProviderStatus[]): boolean => {
     const kinds = providers.map((standing) => failureOf(view, [standing]).kind);
     return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
   };

@@ -6,11 +6,11 @@ import type { Suspect } from '../../model/finding.js';
 import { probeChat } from '../describe/follow-up.js';
 import { controlsOf } from '../facts/controls.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
-import { sickNodes } from '../facts/node-states.js';
-import { overProvider } from '../facts/over-provider.js';
+import { brokenNodes } from '../facts/node-states.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { callsTo, causeIn, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
-import { routesGoOn } from '../facts/rotations.js';
-import { seriesAt, shownBy } from '../facts/shown-patterns.js';
+import { routesSurviveWithout } from '../facts/rotations.js';
+import { patternOfSeries, seriesAt } from '../facts/shown-patterns.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -54,7 +54,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const series = seriesAt(view, 'provider', provider);
   const calls = (series?.samples ?? [])
     .flatMap(({ exchange }) => exchange ?? [])
-    .filter((call) => !sickNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || hangsAlone(view, call, provider)));
+    .filter((call) => !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || hangsAlone(view, call, provider)));
   const [completed, failures] = partition(calls, isCompleted);
   const [first] = failures;
   if (first === undefined || completed.length === 0) return [];
@@ -65,7 +65,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   // A single sign also fits a fault in one node's link or key. A known cause, such as a rejected key, is not intermittent.
   const isSure = [failing.length > 1, isMixed, hasReplied, isOverloaded].filter(Boolean).length >= 2;
   if (!(isSure || isMixed) || causeIn(failures) !== undefined) return [];
-  const explains = overProvider(view, provider).filter(
+  const explains = casesExplainedByProvider(view, provider).filter(
     (testCase) =>
       !failed(testCase) ||
       testCase.basis?.author === 'provider' ||
@@ -79,14 +79,14 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const [node] = failing.length === 1 && !isOverloaded && isProviderCleared ? failing : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const link = [...failing.map(nodeSuspect), ...providerOnly];
-  const variant = isOnce ? 'once' : series && shownBy(series)?.pattern === 'stopped' ? 'stopped' : undefined;
+  const variant = isOnce ? 'once' : series && patternOfSeries(series)?.pattern === 'stopped' ? 'stopped' : undefined;
   return [
     makeClaim('provider-intermittent', {
       finding:
         node === undefined
           ? { id: 'provider-intermittent', variant }
           : { id: 'provider-intermittent', variant: isOnce ? 'once-on-a-link' : 'link', values: { node, provider } },
-      isHarmless: routesGoOn(view, provider, new Set()),
+      isHarmless: routesSurviveWithout(view, provider, new Set()),
       suspects: node === undefined ? providerOnly : link,
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${first.lost ?? first.reading.meaning.detail}"`,

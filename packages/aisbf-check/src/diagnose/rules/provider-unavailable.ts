@@ -3,27 +3,27 @@ import { failed, failedWith, passed, plural, sameChatOnEachNode, text } from '..
 import type { RunView } from '../../judge/run-view.js';
 import { probeChat } from '../describe/follow-up.js';
 import { inTheirWords } from '../describe/in-their-words.js';
-import { controlsOf, type Standing, standings } from '../facts/controls.js';
-import { overProvider } from '../facts/over-provider.js';
+import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { callsTo } from '../facts/provider-calls.js';
-import { routesGoOn, routesNaming } from '../facts/rotations.js';
+import { routesNaming, routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-function claimFor(view: RunView, { provider, cooling }: Standing, broken: ReadonlySet<string>): readonly Claim[] {
+function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = callsTo(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
   const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
   const routes = routesNaming(view, provider);
   // The provider is disabled on every node. So if a rotation completes on one node, another member caused its skip on a different node.
-  const cells = overProvider(view, provider).filter(
+  const cells = casesExplainedByProvider(view, provider).filter(
     (cell) => !(text(cell, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, cell).some(passed)),
   );
   return [
     makeClaim('provider-unavailable', {
       finding: { id: 'provider-unavailable', variant: by },
-      isHarmless: routesGoOn(view, provider, broken),
+      isHarmless: routesSurviveWithout(view, provider, broken),
       suspects: [{ factor: 'provider', level: provider }],
       facts: [
         `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${inTheirWords(refusals)}`,
@@ -40,7 +40,7 @@ function claimFor(view: RunView, { provider, cooling }: Standing, broken: Readon
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {
-    const idle = standings(controlsOf(view)).filter(({ working }) => working.length === 0);
+    const idle = providerStatuses(controlsOf(view)).filter(({ working }) => working.length === 0);
     const broken = new Set(idle.map(({ provider }) => provider));
     return idle.filter(({ failing }) => failing.length === 0).flatMap((one) => claimFor(view, one, broken));
   },

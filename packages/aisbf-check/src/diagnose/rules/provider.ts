@@ -1,9 +1,9 @@
 import { failed, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { errorsInTheirWords } from '../describe/in-their-words.js';
-import { apartFromOverpriced, controlsOf, type Standing, standings, streamControlsOf } from '../facts/controls.js';
-import { sickNodes } from '../facts/node-states.js';
-import { overProvider } from '../facts/over-provider.js';
+import { controlsOf, type ProviderStatus, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
+import { brokenNodes } from '../facts/node-states.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { isOwnError } from '../facts/own-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -19,19 +19,19 @@ function overpricedClaim(view: RunView, claim: Claim): Claim {
 }
 
 /** Builds the claim for a provider whose plain chats complete, but whose streams fail through every probed node. */
-function streamClaim(view: RunView, standing: Standing): Claim {
+function streamClaim(view: RunView, standing: ProviderStatus): Claim {
   return makeClaim('provider', {
     finding: { id: 'provider-malformed-responses', variant: 'streams' },
     suspects: [providerSuspect(standing.provider)],
     facts: [
       `streams of ${standing.provider} fail through ${plural(standing.failing.length, 'node')} and complete through none (${codeList(standing.codes)}); its plain chats complete`,
     ],
-    explains: overProvider(view, standing.provider),
+    explains: casesExplainedByProvider(view, standing.provider),
   });
 }
 
 /** Builds the claim for a provider that fails through this node and completes through others. */
-function linkClaim(view: RunView, standing: Standing, node: string): Claim {
+function linkClaim(view: RunView, standing: ProviderStatus, node: string): Claim {
   return makeClaim('provider', {
     finding: {
       id: 'node-cannot-reach-provider',
@@ -41,9 +41,9 @@ function linkClaim(view: RunView, standing: Standing, node: string): Claim {
     suspects: [nodeSuspect(node), providerSuspect(standing.provider)],
     facts: [
       `${standing.provider} fails through ${node} (${codeList(standing.codes)}) and completes through ${standing.working.join(', ')}`,
-      ...errorsInTheirWords(view, overProvider(view, standing.provider, node).filter(failed)),
+      ...errorsInTheirWords(view, casesExplainedByProvider(view, standing.provider, node).filter(failed)),
     ],
-    explains: overProvider(view, standing.provider, node),
+    explains: casesExplainedByProvider(view, standing.provider, node),
   });
 }
 
@@ -51,17 +51,17 @@ function linkClaim(view: RunView, standing: Standing, node: string): Claim {
 export const provider: Rule = {
   id: 'provider',
   propose(view) {
-    const sick = sickNodes(view);
-    const { dear: overpriced, reaching } = apartFromOverpriced(controlsOf(view).filter(({ node }) => !sick.has(node)));
-    const all = standings(reaching);
+    const sick = brokenNodes(view);
+    const { overpriced, reachability } = separateOverpriced(controlsOf(view).filter(({ node }) => !sick.has(node)));
+    const all = providerStatuses(reachability);
     const down = all.filter((one) => one.failing.length > 0 && one.working.length === 0);
     const broken = new Set(all.filter(({ working }) => working.length === 0).map((one) => one.provider));
     const partlyFailing = all.filter((one) => one.failing.length > 0 && one.working.length > 0);
-    const streams = standings(streamControlsOf(view).filter((control) => !broken.has(control.provider)));
+    const streams = providerStatuses(streamControlsOf(view).filter((control) => !broken.has(control.provider)));
     return [
       ...streams.filter((one) => one.failing.length > 0 && one.working.length === 0).map((one) => streamClaim(view, one)),
       ...groupsByCause(view, down, all).map((group) => failingProviders(view, group, broken)),
-      ...standings(overpriced).map((one) => overpricedClaim(view, failingProviders(view, [one], broken))),
+      ...providerStatuses(overpriced).map((one) => overpricedClaim(view, failingProviders(view, [one], broken))),
       ...partlyFailing.flatMap((one) =>
         one.failing.filter((node) => !isOwnError(view, node, one.provider)).map((node) => linkClaim(view, one, node)),
       ),

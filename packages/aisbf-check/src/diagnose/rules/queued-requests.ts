@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { observationsOf, restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure, observationsOf } from '../../judge/observer/time-verdicts.js';
 import { count, failedWith, plural, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
@@ -12,11 +12,11 @@ import {
   endMsOf,
   type HttpObservation,
   isOnSeveralNodes,
-  mayHaveMet,
+  mayOverlapOnNode,
   placeOf,
   wasSentOverHttp,
 } from '../facts/blocking-providers.js';
-import { overProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -27,7 +27,7 @@ const GATEWAY_TIMEOUT = 504;
 
 /** True if the test case failed, or passed only at the second try, because a response came late or not at all. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
-  restsOnTime(testCase) ||
+  isTimingFailure(testCase) ||
   testCase.verdict.flaky === true ||
   (failedWith(testCase, 'gateway-error') && count(testCase, 'status') === GATEWAY_TIMEOUT);
 
@@ -52,7 +52,7 @@ function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late:
     : [];
   const ownCalls = [...answeredCalls, ...unfinishedCalls];
   const waitedForOwnCall = (late: HttpObservation): boolean =>
-    ownCalls.some((call) => mayHaveMet(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
+    ownCalls.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
   // Applications call the provider too. Their calls show as standstills that no chat of this run explains, on more than one node.
   const isSlowRoot = ({ question, durationMs }: HttpObservation): boolean =>
     question.path === view.ctx.contract.endpoints.root.path && durationMs >= SLOW_CHAT_MS;
@@ -97,7 +97,7 @@ function propose(view: RunView): readonly Claim[] {
     );
   });
   if (victims.length === 0) return [];
-  const ownCases = providers.flatMap((provider) => overProvider(view, provider));
+  const ownCases = providers.flatMap((provider) => casesExplainedByProvider(view, provider));
   return [
     makeClaim('queued-requests', {
       finding: { id: 'provider-slow', variant: 'blocks-nodes' },

@@ -7,9 +7,9 @@ import { briefly } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { jsonFrom } from '../facts/node-listings.js';
-import { overProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { callsTo } from '../facts/provider-calls.js';
-import { routesGoOn } from '../facts/rotations.js';
+import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
@@ -49,14 +49,14 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', values: { release: contract.release, types: briefly(brokenTypes) } },
-      isHarmless: providers.every((provider) => routesGoOn(view, provider, new Set(providers))),
+      isHarmless: providers.every((provider) => routesSurviveWithout(view, provider, new Set(providers))),
       suspects: providers.map((level) => ({ factor: 'provider', level })),
       facts: [
         `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
         `responses: ${inTheirWords(errors)}`,
         ...(routes.length > 0 ? [`declared routes that failed or were skipped for it: ${routes.join(', ')}`] : []),
       ],
-      explains: providers.flatMap((provider) => overProvider(view, provider)),
+      explains: providers.flatMap((provider) => casesExplainedByProvider(view, provider)),
     }),
   ];
 }
@@ -96,7 +96,7 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
       facts: [
         `${plural(failures.length, 'stream')} failed with "${OLLAMA_STREAM_ERROR}", which puts the provider into cooldown on all nodes`,
       ],
-      explains: providers.flatMap((provider) => overProvider(view, provider)),
+      explains: providers.flatMap((provider) => casesExplainedByProvider(view, provider)),
     }),
   ];
 }

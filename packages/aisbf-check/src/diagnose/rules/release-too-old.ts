@@ -3,7 +3,7 @@ import { versionSchema } from '../../contracts/schemas.js';
 import { isBefore, lacksVersion, NEWEST_RELEASE, OLDEST_RELEASE, WITHOUT_VERSION } from '../../contracts/supported-releases.js';
 import { failedWith, hasCode, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { saysMissing } from '../../model/mysql-missing.js';
+import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import { makeClaim } from '../make-claim.js';
@@ -22,7 +22,10 @@ function oldReleaseOf(view: RunView, node: string): readonly string[] {
 /** True if the test case failed because a path, table or column is missing, as it would be in an older release. */
 function needsLaterRelease(testCase: JudgedCase): boolean {
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
-  return failedWith(testCase, 'schema-incomplete') || (hasCode(testCase, 'query-failed') && saysMissing(text(testCase, 'message')));
+  return (
+    failedWith(testCase, 'schema-incomplete') ||
+    (hasCode(testCase, 'query-failed') && isMissingTableOrColumnError(text(testCase, 'message')))
+  );
 }
 
 /** Proposes a finding if every responding node runs a release that is older than the oldest supported one. */

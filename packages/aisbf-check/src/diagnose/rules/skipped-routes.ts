@@ -7,9 +7,9 @@ import { sentIn } from '../describe/expectation.js';
 import { repeatChat } from '../describe/failed-request.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { failingNodes } from '../facts/node-states.js';
-import { overProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/over-provider.js';
 import { isCompleted } from '../facts/provider-calls.js';
-import { routesGoOn } from '../facts/rotations.js';
+import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
 import { isSkippedForProvider, mustHaveResult, routesOver } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
@@ -38,7 +38,8 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
         : plural(nodes.length, 'node');
   return makeClaim('skipped-routes', {
     finding: { id: 'provider-probe-fails', values: { where } },
-    isHarmless: routesGoOn(view, provider, broken) && specs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id))),
+    isHarmless:
+      routesSurviveWithout(view, provider, broken) && specs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id))),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
       `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
@@ -48,7 +49,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],
     next: first && repeatChat(view, first.request),
-    explains: overProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
+    explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
   });
 }
 

@@ -17,7 +17,14 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { lookUp, probeHealth } from '../describe/follow-up.js';
 import { balancerTraffic } from '../facts/case-kinds.js';
-import { failingOn, isBlocked, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import {
+  balancerReadsExplainedBy,
+  failingOn,
+  failsLikeDirectChatOn,
+  isBlocked,
+  readsFrom,
+  throughBalancer,
+} from '../facts/consequences.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import { everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -31,7 +38,7 @@ const failedWithoutNode = (testCase: JudgedCase): boolean => failedWith(testCase
 
 /** Returns the test cases through the balancer that a dead node explains. They show as gateway errors, whichever upstream the header names. */
 const balancerCases = (view: RunView, node: string): readonly JudgedCase[] => [
-  ...throughBalancer(view, node, (testCase) => failedWithoutNode(testCase) || likeItsTwinOn(view, node)(testCase)),
+  ...throughBalancer(view, node, (testCase) => failedWithoutNode(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
   ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servedNode(testCase) === node && failed(testCase)),
 ];
 
@@ -119,7 +126,12 @@ function claimForNode(view: RunView, node: string, silent: readonly string[]): C
         : []),
     ],
     next: isUnknown ? lookUp(view, node) : probeHealth(view, node),
-    explains: [...failingOn(view, node), ...balancerCases(view, node), ...responsesFallTo(view, silent), ...readsFrom(view, [node])],
+    explains: [
+      ...failingOn(view, node),
+      ...balancerCases(view, node),
+      ...balancerReadsExplainedBy(view, silent),
+      ...readsFrom(view, [node]),
+    ],
     ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
   });
 }

@@ -4,7 +4,7 @@ import { casesNamed, count, failed, hasCode, isChat, isOfCheck, passed, provider
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { isProviderCode } from '../facts/controls.js';
-import { takesPart } from '../facts/factors.js';
+import { involvesSuspects } from '../facts/factors.js';
 import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
@@ -42,7 +42,7 @@ function meetsSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boole
     (nodes.length === 0 || involves(testCase, nodes) || isOnUnknownNode(testCase)) &&
     (providers.length === 0 || calledProviders(testCase).some((provider) => providers.includes(provider))) &&
     (routes.length === 0 || callsRoute(view, testCase, routes)) &&
-    takesPart(testCase, others)
+    involvesSuspects(testCase, others)
   );
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Observation, Outcome } from '../../model/observation.js';
 import { seenOf } from '../judge.js';
-import { silentPlaces } from './silent-places.js';
+import { unresponsiveTargets } from './silent-places.js';
 
 const time = { name: 'time' } as const;
 const sql = { sql: 'SELECT 1', params: [] };
@@ -19,7 +19,7 @@ const rows: Outcome = { kind: 'answered', answer: { kind: 'sql', rows: [] } };
 
 test('finds a target that never responds while others do', () => {
   const responses = observations('sql', 10, 500, rows);
-  expect(silentPlaces(seenOf([...responses, ...observations('redis', 2, 5200, silence)]))).toEqual(new Set(['redis']));
+  expect(unresponsiveTargets(seenOf([...responses, ...observations('redis', 2, 5200, silence)]))).toEqual(new Set(['redis']));
 });
 
 test.each([
@@ -29,4 +29,4 @@ test.each([
     'it responded once',
     [...observations('sql', 10, 500, rows), ...observations('redis', 4, 5200, silence), ...observations('redis', 1, 900, rows)],
   ],
-])('%s: none', (_, sent) => expect(silentPlaces(seenOf(sent))).toEqual(new Set()));
+])('%s: none', (_, sent) => expect(unresponsiveTargets(seenOf(sent))).toEqual(new Set()));

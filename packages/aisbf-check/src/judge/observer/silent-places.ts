@@ -15,7 +15,7 @@ function targetOf({ question: request }: Observation): string | undefined {
 }
 
 /** Returns the targets that never responded and let several requests wait for seconds, while other targets did respond. */
-export function silentPlaces(seen: Responses): ReadonlySet<string> {
+export function unresponsiveTargets(seen: Responses): ReadonlySet<string> {
   const counts = new Map<string, { responses: number; silences: number }>();
   for (const observation of seen.all()) {
     const target = targetOf(observation);

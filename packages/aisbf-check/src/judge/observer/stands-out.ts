@@ -5,7 +5,7 @@ import type { Observation } from '../../model/observation.js';
 import { momentsOf } from '../../patterns/moments.js';
 import { slownessOf } from '../../patterns/slowness.js';
 import type { JudgedCase } from '../run-view.js';
-import { silentPlaces } from './silent-places.js';
+import { unresponsiveTargets } from './silent-places.js';
 import { observationsOf } from './time-verdicts.js';
 
 /** A component is an outlier if a busy machine alone would delay it this often with a lower probability than this. */
@@ -72,12 +72,12 @@ function isSlow(name: string, seen: Responses): boolean {
 interface TimedCases {
   readonly late: readonly JudgedCase[];
   readonly inTime: readonly JudgedCase[];
-  readonly isOf: (testCase: JudgedCase, name: string) => boolean;
+  readonly involves: (testCase: JudgedCase, name: string) => boolean;
   readonly seen: Responses;
 }
 
 /** Whether a component dropped a new connection, or was late so much more often than the others that this machine cannot be the reason. */
-function isOutlier(name: string, { late, inTime, isOf, seen }: TimedCases): boolean {
+function isOutlier(name: string, { late, inTime, involves: isOf, seen }: TimedCases): boolean {
   const lateHere = late.filter((testCase) => isOf(testCase, name));
   const inTimeHere = inTime.filter((testCase) => isOf(testCase, name)).length;
   if (lateHere.some((testCase) => observationsOf(testCase, seen).some(losesNewConnection))) return true;
@@ -102,17 +102,17 @@ const MAX_FOUND = 20;
  * tool cannot explain those, because it slows all components equally. Each round picks the outlier with the most failures and removes them,
  * so that a provider is not blamed for a node that hangs.
  */
-export function componentsThatStandOut(late: readonly JudgedCase[], inTime: readonly JudgedCase[], seen: Responses): ReadonlySet<string> {
+export function outlierComponents(late: readonly JudgedCase[], inTime: readonly JudgedCase[], seen: Responses): ReadonlySet<string> {
   const components = new Map([...late, ...inTime].map((testCase) => [testCase, componentsOf(testCase, seen)]));
   const isOf = (testCase: JudgedCase, name: string): boolean => components.get(testCase)?.includes(name) === true;
   const names = new Set(late.flatMap((testCase) => components.get(testCase) ?? []));
-  const silent = silentPlaces(seen);
+  const silent = unresponsiveTargets(seen);
   const down = nodesThatWereDown(seen);
   const found = new Set([...names].filter((name) => isSlow(name, seen) || silent.has(name) || down.has(name)));
   for (let count = 0; count < MAX_FOUND; count += 1) {
     const unexplained = late.filter((testCase) => components.get(testCase)?.some((name) => found.has(name)) !== true);
     const worst = maxBy(
-      [...names].filter((name) => !found.has(name) && isOutlier(name, { late: unexplained, inTime, isOf, seen })),
+      [...names].filter((name) => !found.has(name) && isOutlier(name, { late: unexplained, inTime, involves: isOf, seen })),
       (name) => unexplained.filter((testCase) => isOf(testCase, name)).length,
     );
     if (worst === undefined) break;
@@ -122,5 +122,5 @@ export function componentsThatStandOut(late: readonly JudgedCase[], inTime: read
 }
 
 /** True if the test case involves any of the named components. */
-export const isOfAny = (testCase: JudgedCase, names: ReadonlySet<string>, seen: Responses): boolean =>
+export const involvesAnyComponent = (testCase: JudgedCase, names: ReadonlySet<string>, seen: Responses): boolean =>
   componentsOf(testCase, seen).some((name) => names.has(name));

@@ -18,7 +18,7 @@ export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, 
  * True if a slow machine running the tool could have caused the failure: a late response, a dropped connection or a store timeout. An error
  * status, a refused connection and wrong content do not depend on its speed.
  */
-export function restsOnTime(testCase: JudgedCase): boolean {
+export function isTimingFailure(testCase: JudgedCase): boolean {
   const { status, data } = testCase.verdict;
   if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;

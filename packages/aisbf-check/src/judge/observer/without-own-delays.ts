@@ -6,8 +6,8 @@ import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { count, hasCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
-import { componentsThatStandOut, isOfAny } from './stands-out.js';
-import { observationsOf, restsOnTime } from './time-verdicts.js';
+import { involvesAnyComponent, outlierComponents } from './stands-out.js';
+import { isTimingFailure, observationsOf } from './time-verdicts.js';
 
 /** A pause just before a request still delays it. */
 const MARGIN_MS = 1000;
@@ -73,14 +73,14 @@ export function withoutOwnDelays(all: readonly JudgedCase[], seen: Responses, ob
     hasCode(testCase, 'slow') && isOwnSlowness(testCase, observer) ? withdrawFailure(testCase, observer) : testCase,
   );
   if (observer.starved.length === 0) return cases;
-  const late = cases.filter((testCase) => restsOnTime(testCase) && !isSurelyBuffered(testCase, seen, observer));
+  const late = cases.filter((testCase) => isTimingFailure(testCase) && !isSurelyBuffered(testCase, seen, observer));
   // If pauses explain less than half of the late test cases, something in the cluster is slow, and it may have delayed the others too.
   if (late.filter((testCase) => wasStarved(testCase, seen, observer)).length * 2 < Math.max(late.length, 1)) return cases;
   // Only test cases of the same checks are compared, because a chat is more easily late than a listing.
   const checks = new Set(late.map(({ cell }) => cell.check));
   const inTime = cases.filter(({ cell, verdict }) => verdict.status === 'pass' && checks.has(cell.check));
-  const outliers = componentsThatStandOut(late, inTime, seen);
+  const outliers = outlierComponents(late, inTime, seen);
   // All remaining failures are withdrawn together, because rules that see only some failures of a cause would misdiagnose it.
-  const doubtful = new Set(late.filter((testCase) => !isOfAny(testCase, outliers, seen)));
+  const doubtful = new Set(late.filter((testCase) => !involvesAnyComponent(testCase, outliers, seen)));
   return cases.map((testCase) => (doubtful.has(testCase) ? withdrawFailure(testCase, observer) : testCase));
 }

@@ -35,7 +35,7 @@ export class BudgetLedger {
   constructor(readonly limit: Budget = {}) {}
 
   /** Returns why the budget does not cover all of these requests, or undefined if it does. */
-  lacksFor(probeRequests: readonly HttpRequest[]): string | undefined {
+  shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
     const { requests, completions, tokens } = probeRequests.map(sumsOf).reduce(add, this.#sums);
     const { limit } = this;
     if (limit.requests !== undefined && requests > limit.requests) {
@@ -57,8 +57,8 @@ export class BudgetLedger {
   }
 
   /** Charges one request. Returns why it must not be sent, or undefined if it may. */
-  take(request: HttpRequest): string | undefined {
-    const shortfall = this.lacksFor([request]);
+  charge(request: HttpRequest): string | undefined {
+    const shortfall = this.shortfallFor([request]);
     if (shortfall !== undefined) return shortfall;
     this.#sums = add(this.#sums, sumsOf(request));
     return undefined;

@@ -52,13 +52,13 @@ export class ConcurrencyLimit {
 
   /** Returns undefined if a slot is free, otherwise a promise to await. */
   #acquireSlot(target: string): Promise<void> | undefined {
-    const targetSlot = this.#semaphoreOf(target).take();
-    return targetSlot === undefined ? this.#total.take() : targetSlot.then(() => this.#total.take());
+    const targetSlot = this.#semaphoreOf(target).acquireSlot();
+    return targetSlot === undefined ? this.#total.acquireSlot() : targetSlot.then(() => this.#total.acquireSlot());
   }
 
   #releaseSlot(target: string): void {
-    this.#total.give();
-    this.#semaphoreOf(target).give();
+    this.#total.releaseSlot();
+    this.#semaphoreOf(target).releaseSlot();
   }
 
   #semaphoreOf(target: string): Semaphore {

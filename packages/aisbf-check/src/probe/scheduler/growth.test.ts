@@ -10,7 +10,7 @@ import { allChecks } from '../../checks/registry.js';
 import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import { planRun } from '../plan.js';
-import { collector } from './collect-probes.js';
+import { startTestCases } from './collect-probes.js';
 import { LiveResponses } from './recording/live-responses.js';
 
 /** Counts how often a response is looked up. */
@@ -61,7 +61,7 @@ function looksOfSending(check: Check, nodes: number): number {
   const { cells } = planRun([check], ctx, undefined, broken);
   expect(cells.length).toBeGreaterThan(0);
   const seen = counting(record.observations);
-  const open = collector({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
+  const open = startTestCases({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
   expect(open).toEqual([]);
   return seen.looks;
 }
@@ -70,7 +70,7 @@ function looksOfSending(check: Check, nodes: number): number {
 function looksOfJudging(check: Check, nodes: number): number {
   const { ctx, record } = runsOf(check)(nodes);
   const seen = counting(record.observations);
-  const look = seen.look();
+  const look = seen.currentView();
   const fresh = { ...ctx };
   for (const testCase of check.cells(ctx)) judged(check, testCase, fresh, look);
   return seen.looks;

@@ -20,18 +20,18 @@ export class Semaphore {
   }
 
   async acquire(): Promise<Release> {
-    await this.take();
-    return once(() => this.give());
+    await this.acquireSlot();
+    return once(() => this.releaseSlot());
   }
 
   /** Acquires a slot, to be released exactly once. Returns undefined if a slot is free, otherwise a promise to await. */
-  take(): Promise<void> | undefined {
+  acquireSlot(): Promise<void> | undefined {
     if (this.#free === 0) return new Promise((resolve) => this.#queue.push(resolve));
     this.#free--;
     return undefined;
   }
 
-  give(): void {
+  releaseSlot(): void {
     const next = this.#queue.shift();
     if (next) next();
     else this.#free++;
@@ -70,7 +70,7 @@ class GroupLock {
 }
 
 /** Names a lock to acquire. Holders with the same `group` share it, and without a group it is exclusive. */
-export interface LockWish {
+export interface LockRequest {
   readonly key: string;
   readonly group?: string;
 }
@@ -79,7 +79,7 @@ export interface LockWish {
 export class Locks {
   readonly #locks = new Map<string, GroupLock>();
 
-  async acquire(requests: readonly LockWish[]): Promise<Release> {
+  async acquire(requests: readonly LockRequest[]): Promise<Release> {
     if (requests.length === 0) return () => undefined;
     const inOrder = [...new Map(requests.map((request) => [request.key, request])).values()].sort((a, b) => (a.key < b.key ? -1 : 1));
     const held: Release[] = [];

@@ -3,7 +3,7 @@ import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
 import type { Activity } from './constraints.js';
-import { runBatch } from './send-batch.js';
+import { sendBatch } from './send-batch.js';
 
 /** While no response arrives, the scheduler checks this often for overdue requests. */
 const OVERDUE_CHECK_MS = 100;
@@ -34,7 +34,7 @@ export class PendingProbes {
 
   start(probes: readonly ProbeRequest[]): void {
     const isNewRound = this.hasRoundEnded;
-    const batch: Promise<unknown> = runBatch(this.session, probes)
+    const batch: Promise<unknown> = sendBatch(this.session, probes)
       .catch((error: unknown) => void this.#errors.push(error))
       .then(() => {
         this.#batches.delete(batch);

@@ -3,7 +3,7 @@ import { contextAgain, judgeAgain } from '../../checks/core/judge-again.js';
 import { type CaseId, caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Repeated, RunRecord } from '../../record/events.js';
-import { MAX_REPEATED } from '../plan.js';
+import { MAX_REPEATED_REQUESTS } from '../plan.js';
 import type { Session } from '../session.js';
 import type { PlannedCase } from './collect-probes.js';
 import { sendAll } from './scheduler.js';
@@ -29,7 +29,7 @@ export async function repeatCases(
   choose: (soFar: RunRecord, mostRequests: number) => readonly CaseId[],
 ): Promise<string | undefined> {
   const repeated: Repeated[] = [];
-  let remainingRequests = MAX_REPEATED;
+  let remainingRequests = MAX_REPEATED_REQUESTS;
   for (let nth = 2; remainingRequests > 0 && !session.signal.aborted; nth += 1) {
     const wanted = new Set(choose({ ...events, repeated, observations: [...session.seen.all()] }, remainingRequests));
     const cases = planned.filter(({ cell }) => wanted.has(caseId(cell)));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { baseCluster } from '../../../testing/checks/context.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
-import { HarmLedger } from '../targets/provider-guard.js';
-import { chatWishes } from './required-locks.js';
+import { ProviderGuard } from '../targets/provider-guard.js';
+import { chatLocks } from './required-locks.js';
 
 const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({
   kind: 'http',
@@ -16,7 +16,7 @@ const chatTo = (to: Destination, who: string, group: string): HttpRequest => ({
   chat: { kind: 'rotation', providers: undefined, sentinel: group },
 });
 const exclusive = (request: HttpRequest): readonly string[] =>
-  chatWishes(request, baseCluster, false).flatMap(({ key, group }) => (group === undefined ? [key] : []));
+  chatLocks(request, baseCluster, false).flatMap(({ key, group }) => (group === undefined ? [key] : []));
 const n1: Destination = { kind: 'node', id: 'n1' };
 const n2: Destination = { kind: 'node', id: 'n2' };
 
@@ -32,7 +32,7 @@ describe('chats over a rotation whose members are unknown', () => {
 
   it('are forbidden on every target after a provider failure, unless harm is allowed', () => {
     for (const harmAllowed of [false, true]) {
-      const ledger = new HarmLedger(harmAllowed);
+      const ledger = new ProviderGuard(harmAllowed);
       const first = chatTo(n1, 'alice', 'rotation/support');
       expect(ledger.forbids(first, ['n1'])).toBeUndefined();
       ledger.record(first, ['n1'], { kind: 'meaning', code: 'all-providers-failed', reachedProvider: true, status: 502 });
@@ -43,6 +43,6 @@ describe('chats over a rotation whose members are unknown', () => {
 
   it('are never sent without their group, because nothing could stop them', () => {
     const { sentinel: _sentinel, ...chat } = { ...chatTo(n1, 'alice', 'x').chat, kind: 'rotation' as const, providers: undefined };
-    expect(new HarmLedger(false).forbids({ ...chatTo(n1, 'alice', 'x'), chat }, ['n1'])).toContain('is unknown');
+    expect(new ProviderGuard(false).forbids({ ...chatTo(n1, 'alice', 'x'), chat }, ['n1'])).toContain('is unknown');
   });
 });

@@ -3,7 +3,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Judging } from '../../checks/core/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
-import { collector, type PlannedCase } from './collect-probes.js';
+import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { PendingProbes } from './pending-probes.js';
 
@@ -36,7 +36,7 @@ export async function sendAll(
   judge: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
 ): Promise<string | undefined> {
-  const collect = collector(session, planned, judge);
+  const collect = startTestCases(session, planned, judge);
   const pending = new PendingProbes(session);
   const constraints = new Constraints();
   const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);
@@ -49,7 +49,7 @@ export async function sendAll(
     const passStartMs = performance.now();
     const wanted = pending.exclude(collect(!pending.isEmpty && !wasAnyHeldBack));
     if (wanted.length === 0 && pending.isEmpty) return undefined;
-    session.waits.want(wanted);
+    session.queueTimes.want(wanted);
     if (isInspectionDue() && (wanted.length > 0 || !pending.isIdle)) {
       const reason = inspector?.inspect(pending.isIdle);
       if (reason !== undefined) {
@@ -71,7 +71,7 @@ export async function sendAll(
         if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;
       }
-      session.waits.begin(next);
+      session.queueTimes.begin(next);
       pending.start(next);
     }
     await pending.waitForChange(REST_FACTOR * (performance.now() - passStartMs), isInspectionDue);

@@ -4,7 +4,7 @@ import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } fr
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
 import { safeOutcome } from '../transports/safe-outcome.js';
-import { interrupted, sendHttp, sendNow, skippedAsUnhealthy } from '../transports/send-http.js';
+import { interrupted, sendHttp, sendLockFree, skippedAsUnhealthy } from '../transports/send-http.js';
 import { readStore } from '../transports/send-store.js';
 import { sendTls } from '../transports/send-tls.js';
 import { runBrackets } from '../transports/sequences/bracket.js';
@@ -75,7 +75,7 @@ const needsNoLock = (request: SingleRequest): request is HttpRequest =>
  * Sends probes concurrently, as far as locks and limits allow, and records their outcomes. If a bracket of the batch contains one of the
  * requests as a stimulus, only the bracket sends it. Should the bracket be skipped, the scheduler starts that request later.
  */
-export async function runBatch(session: Session, requests: readonly ProbeRequest[]): Promise<void> {
+export async function sendBatch(session: Session, requests: readonly ProbeRequest[]): Promise<void> {
   const brackets = requests.filter(isBracket);
   const stimuli = new Set(brackets.flatMap((bracket) => bracket.stimuli.map(({ key }) => key)));
   const singleRequests = requests.filter(isSingleRequest).filter((request) => !stimuli.has(request.key));
@@ -86,7 +86,7 @@ export async function runBatch(session: Session, requests: readonly ProbeRequest
     ...requests.filter(isConvergence).map((request) => session.finishBeforeClose(runConvergence(session, request))),
     // These all start at once, because a request that waits for a lock must not delay those behind it.
     ...inSendingOrder(others).map((request) => sendOne(session, request)),
-    session.concurrency.forEach(lockFree, targetOf, (request) => sendNow(session, request)),
+    session.concurrency.forEach(lockFree, targetOf, (request) => sendLockFree(session, request)),
   ]);
-  await session.backlog.empty();
+  await session.deferredWork.flush();
 }

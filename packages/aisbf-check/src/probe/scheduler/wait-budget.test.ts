@@ -13,7 +13,7 @@ const chatOver = (provider: string): HttpRequest => chat(node('n1'), 'direct', [
 /** A run on a simulated clock. `cpuShare` is the share of the time in which this process is not starved. */
 function simulatedRun({ observeMs = 10_000, cpuShare = 1 } = {}) {
   let nowMs = 0;
-  const clock = { now: () => nowMs, takenSince: (fromMs: number) => cpuShare * (nowMs - fromMs) };
+  const clock = { now: () => nowMs, unstarvedMsSince: (fromMs: number) => cpuShare * (nowMs - fromMs) };
   const budget = new WaitBudget(observeMs, { hasOnlySlowResponses: () => false }, clock);
   const wait = (ms: number): void => {
     nowMs += ms;

@@ -3,7 +3,7 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import type { ObserverWatch } from '../targets/local-machine/load-monitor.js';
+import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
 import type { TargetHealth } from '../targets/target-health.js';
 import { withheld } from './permissions.js';
 
@@ -49,7 +49,7 @@ export class WaitBudget {
   constructor(
     observeMs: number,
     readonly health: Pick<TargetHealth, 'hasOnlySlowResponses'>,
-    readonly clock: Pick<ObserverWatch, 'now' | 'takenSince'>,
+    readonly clock: Pick<LoadMonitor, 'now' | 'unstarvedMsSince'>,
   ) {
     this.#minRunMs = Math.max(MIN_RUN_MS, observeMs + MIN_MS_BEYOND_OBSERVATION);
   }
@@ -72,7 +72,7 @@ export class WaitBudget {
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) return;
     for (const name of links.length > 0 ? links : [targetOf(request)]) this.#stalled.add(name);
-    this.#stalledMs += this.clock.takenSince(Math.max(stallStartMs, this.#countedUntilMs));
+    this.#stalledMs += this.clock.unstarvedMsSince(Math.max(stallStartMs, this.#countedUntilMs));
     this.#countedUntilMs = nowMs;
   }
 
@@ -81,7 +81,7 @@ export class WaitBudget {
     if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
     const culprit = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
     if (culprit === undefined) return undefined;
-    this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.takenSince(0) >= this.#minRunMs;
+    this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
     if (!this.#isUsedUp) return undefined;
     return withheld(
       'waited-too-long',

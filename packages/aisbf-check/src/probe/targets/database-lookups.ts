@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { needsLookUp } from '../../patterns/series.js';
+import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 
 /**
@@ -16,7 +16,7 @@ export const needsOnlyNode = (request: HttpRequest, cluster: Cluster): boolean =
   request.step === undefined &&
   request.jar === undefined &&
   request.needsCache !== true &&
-  !needsLookUp(request, cluster);
+  !needsTokenLookup(request, cluster);
 
 /** Returns what an outcome means for a node's lookups. A slow server error counts as a time-out: the node gave up waiting for its database. */
 export function lookUpOutcome(outcome: Outcome): Outcome {

@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { chat, get, node } from '../../../testing/probe/requests.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { HarmLedger } from './provider-guard.js';
+import { ProviderGuard } from './provider-guard.js';
 
 const GONE: Outcome = { kind: 'unanswered', class: 'store-refused', message: 'connect ECONNREFUSED' };
 const other = chat(node('n1'), 'direct', ['beta'], 2);
 
 /** A ledger in which a chat over alpha hung on n1. */
-function afterHang(cacheGone: Outcome | undefined, request = chat(node('n1'), 'direct', ['alpha'], 1), places = ['n1']): HarmLedger {
-  const ledger = new HarmLedger(false);
+function afterHang(cacheGone: Outcome | undefined, request = chat(node('n1'), 'direct', ['alpha'], 1), places = ['n1']): ProviderGuard {
+  const ledger = new ProviderGuard(false);
   ledger.cacheGone = cacheGone;
-  ledger.unanswered(request, places, 'headers-timeout');
+  ledger.recordNoResponse(request, places, 'headers-timeout');
   return ledger;
 }
 
@@ -40,7 +40,7 @@ describe('while the declared Redis is unreachable', () => {
   });
 
   it('a node on which nothing hung is still probed', () => {
-    const ledger = new HarmLedger(false);
+    const ledger = new ProviderGuard(false);
     ledger.cacheGone = GONE;
     expect(ledger.forbids(other, ['n1'])).toBeUndefined();
   });

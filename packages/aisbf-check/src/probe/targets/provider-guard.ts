@@ -2,7 +2,7 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
-import { SentinelLedger } from './unknown-provider-guard.js';
+import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
 const describe = (result: ChatResult): string =>
   result.kind === 'unanswered'
@@ -43,10 +43,10 @@ interface ProviderState {
  * failure could put the provider into cooldown, and a late provider can block the node.
  * A target here is a node id or the name of a neighbouring cluster, and targets do not affect each other.
  */
-export class HarmLedger {
+export class ProviderGuard {
   readonly #states = new Map<string, ProviderState>();
   readonly #respondingTargets = new Set<string>();
-  readonly #unknownProviders = new SentinelLedger();
+  readonly #unknownProviders = new UnknownProviderGuard();
   /** Targets on which a request that needs Redis timed out. */
   readonly #hung = new Set<string>();
   #cacheGone: Outcome | undefined;
@@ -62,7 +62,7 @@ export class HarmLedger {
   }
 
   /** Notes that a node responded, so a chat through the balancer may reach it. */
-  answered(target: string): void {
+  recordResponse(target: string): void {
     this.#respondingTargets.add(target);
   }
 
@@ -79,7 +79,7 @@ export class HarmLedger {
   }
 
   /** Records a request that got no response. */
-  unanswered(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
+  recordNoResponse(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
     const [target, another] = targets;
     // With several candidates it is unknown which node hung.
     if (target !== undefined && another === undefined && needsCache(request) && isTimeout(errorClass)) this.#hung.add(target);

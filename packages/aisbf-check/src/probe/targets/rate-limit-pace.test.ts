@@ -1,24 +1,24 @@
 import { expect, it } from 'vitest';
 import type { LimitResponse } from '../../contracts/client-limits.js';
-import { Pace } from './rate-limit-pace.js';
+import { RateLimitPace } from './rate-limit-pace.js';
 
 const TOO_MANY: LimitResponse = { status: 429, by: 'gateway', isCertain: true, retryAfterMs: undefined };
 
 /** Sends 80 requests on a simulated clock, and returns how many were finally rejected. */
 function refusedBy(admits: (nowMs: number) => boolean, limit = TOO_MANY): number {
-  let pace: Pace | undefined;
+  let pace: RateLimitPace | undefined;
   let [nowMs, admitted, refused] = [0, 0, 0];
   while (admitted + refused < 80) {
-    const waitMs = pace?.take(nowMs) ?? 0;
+    const waitMs = pace?.reserveSlot(nowMs) ?? 0;
     nowMs += Math.max(1, waitMs);
     if (waitMs > 0) continue;
     if (admits(nowMs)) {
       admitted += 1;
-      pace?.admitted();
+      pace?.recordAccepted();
       continue;
     }
-    pace ??= new Pace(admitted, nowMs);
-    if (!pace.refused(limit, nowMs, nowMs)) refused += 1;
+    pace ??= new RateLimitPace(admitted, nowMs);
+    if (!pace.recordRejected(limit, nowMs, nowMs)) refused += 1;
   }
   return refused;
 }
@@ -66,7 +66,7 @@ it('a 503 that comes at any pace becomes the result', () => {
 });
 
 it('nothing is sent before Retry-After', () => {
-  const pace = new Pace(60, 0);
-  expect(pace.refused({ ...TOO_MANY, retryAfterMs: 59_000 }, 0, 10)).toBe(true);
-  expect(pace.take(10)).toBe(59_000);
+  const pace = new RateLimitPace(60, 0);
+  expect(pace.recordRejected({ ...TOO_MANY, retryAfterMs: 59_000 }, 0, 10)).toBe(true);
+  expect(pace.reserveSlot(10)).toBe(59_000);
 });

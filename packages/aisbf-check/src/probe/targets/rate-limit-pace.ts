@@ -13,7 +13,7 @@ const MAX_PACING_MS = 130_000;
 const NO_BURST_LIMIT = { gapMs: 205, maxSlowdowns: 2, maxRetryAfterMs: 2_000 } as const;
 
 /** Spaces out the requests to one target after it has rate-limited one. All times are milliseconds since the run began. */
-export class Pace {
+export class RateLimitPace {
   #gapMs = 0;
   #nextMs = 0;
   #slowedAtMs = Number.NEGATIVE_INFINITY;
@@ -30,19 +30,19 @@ export class Pace {
   }
 
   /** Returns 0 if a request may be sent now, and reserves that slot. Otherwise returns how long to wait. */
-  take(nowMs: number): number {
+  reserveSlot(nowMs: number): number {
     if (this.#hasGivenUp || nowMs > this.#untilMs) return 0;
     if (nowMs < this.#nextMs) return this.#nextMs - nowMs;
     this.#nextMs = nowMs + this.#gapMs;
     return 0;
   }
 
-  admitted(): void {
+  recordAccepted(): void {
     if (this.#maySpeedUp) this.#gapMs = GAP_FACTOR_AFTER_SUCCESS * Math.min(this.#gapMs, CALM_GAP_MS);
   }
 
   /** Slows down after a rejection. Returns true if the request should be sent again, and false if the rejection is its result. */
-  refused({ isCertain, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
+  recordRejected({ isCertain, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
     // Requests that were in flight together count as one rejection.
     if (sentMs > this.#slowedAtMs) {
       this.#slowedAtMs = nowMs;

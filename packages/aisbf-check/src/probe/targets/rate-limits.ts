@@ -1,9 +1,9 @@
-import { type LimitResponse, limitIn } from '../../contracts/client-limits.js';
+import { clientRateLimitIn, type LimitResponse } from '../../contracts/client-limits.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { pause } from '../transports/pause.js';
-import { Pace } from './rate-limit-pace.js';
+import { RateLimitPace } from './rate-limit-pace.js';
 
 const targetOf = ({ to }: HttpRequest): string => destinationName(to);
 /** A node limits each token separately. */
@@ -12,7 +12,7 @@ const callerOf = (request: HttpRequest): string => `${targetOf(request)} ${reque
 /** Tracks the rate limits that a run has hit, and paces later requests so that they are accepted. */
 export class RateLimits {
   readonly #acceptedCounts = new Map<string, number>();
-  readonly #paces = new Map<string, Pace>();
+  readonly #paces = new Map<string, RateLimitPace>();
 
   constructor(
     readonly now: () => number,
@@ -20,9 +20,9 @@ export class RateLimits {
   ) {}
 
   /** Waits until the request may be sent. Returns false at once if that would be later than `latestMs`. */
-  async turn(request: HttpRequest, latestMs: number): Promise<boolean> {
+  async waitForSlot(request: HttpRequest, latestMs: number): Promise<boolean> {
     for (const pace of this.#pacesOf(request)) {
-      for (let ms = pace.take(this.now()); ms > 0 && !this.signal.aborted; ms = pace.take(this.now())) {
+      for (let ms = pace.reserveSlot(this.now()); ms > 0 && !this.signal.aborted; ms = pace.reserveSlot(this.now())) {
         if (this.now() + ms > latestMs) return false;
         await pause(ms, this.signal);
       }
@@ -30,33 +30,33 @@ export class RateLimits {
     return true;
   }
 
-  slows(request: HttpRequest): boolean {
+  isPaced(request: HttpRequest): boolean {
     return this.#pacesOf(request).length > 0;
   }
 
   /** Learns from a response. Returns the rejection if the request should be sent again. */
   record(request: HttpRequest, http: HttpResponse, sentMs: number): LimitResponse | undefined {
-    const limit = limitIn(http);
+    const limit = clientRateLimitIn(http);
     if (limit === undefined) {
       this.#count(targetOf(request));
       // A node applies its limit after authentication, and exempts /health.
       if (request.health !== true && http.status !== 401 && http.status !== 403) this.#count(callerOf(request));
-      for (const pace of this.#pacesOf(request)) pace.admitted();
+      for (const pace of this.#pacesOf(request)) pace.recordAccepted();
       return undefined;
     }
     // This identity exists to test the rate limit, so its rejections are expected.
     if (request.bearer.kind === 'rate-limit') return undefined;
     const name = limit.by === 'node' ? callerOf(request) : targetOf(request);
-    const pace = this.#paces.get(name) ?? new Pace(this.#acceptedCounts.get(name) ?? 0, this.now());
+    const pace = this.#paces.get(name) ?? new RateLimitPace(this.#acceptedCounts.get(name) ?? 0, this.now());
     this.#paces.set(name, pace);
-    return pace.refused(limit, sentMs, this.now()) ? limit : undefined;
+    return pace.recordRejected(limit, sentMs, this.now()) ? limit : undefined;
   }
 
   #count(name: string): void {
     this.#acceptedCounts.set(name, (this.#acceptedCounts.get(name) ?? 0) + 1);
   }
 
-  #pacesOf(request: HttpRequest): readonly Pace[] {
+  #pacesOf(request: HttpRequest): readonly RateLimitPace[] {
     return this.#paces.size === 0 ? [] : [callerOf(request), targetOf(request)].flatMap((name) => this.#paces.get(name) ?? []);
   }
 }

@@ -3,10 +3,10 @@ import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
-import { needsLookUp } from '../../patterns/series.js';
+import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { withheld } from '../scheduler/permissions.js';
-import { placesOf } from '../scheduler/required-locks.js';
+import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import { lookUpOutcome, lookupTargetOf, needsOnlyNode } from './database-lookups.js';
 import { ALL_CHATS, ALL_READS, endpointOf, ResponseTimes } from './response-times.js';
 
@@ -65,7 +65,7 @@ export class TargetHealth {
     const isNode = request.to.kind === 'node';
     this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
     // A chat may be waiting for its provider, so its time-out says nothing about the database.
-    if ((request.chat === undefined || outcome.kind === 'answered') && needsLookUp(request, this.cluster))
+    if ((request.chat === undefined || outcome.kind === 'answered') && needsTokenLookup(request, this.cluster))
       this.recordReachability(lookupTargetOf(target), lookUpOutcome(outcome), isNode);
     if (!isLostSpecStep) this.#recordTiming(this.#stateOf(target), request, outcome);
   }
@@ -140,10 +140,10 @@ export class TargetHealth {
   knownFailure(request: HttpRequest): Outcome | undefined {
     const target = targetOf(request);
     const targetFailure = this.knownFailureOf(target);
-    if (targetFailure !== undefined || !needsLookUp(request, this.cluster)) return targetFailure;
+    if (targetFailure !== undefined || !needsTokenLookup(request, this.cluster)) return targetFailure;
     const lookupFailure = this.knownFailureOf(lookupTargetOf(target));
     if (lookupFailure !== undefined || request.to.kind !== 'balancer') return lookupFailure;
-    const nodeFailures = placesOf(request, this.cluster).map((node) => this.knownFailureOf(lookupTargetOf(node)));
+    const nodeFailures = possibleTargetsOf(request, this.cluster).map((node) => this.knownFailureOf(lookupTargetOf(node)));
     return nodeFailures.includes(undefined) ? undefined : nodeFailures[0];
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ChatResult } from './chat-result.js';
-import { SentinelLedger } from './unknown-provider-guard.js';
+import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
 const meaning = (code: Extract<ChatResult, { kind: 'meaning' }>['code'], more: object = {}): ChatResult => ({
   kind: 'meaning',
@@ -13,7 +13,7 @@ const silent = (kind: 'refused' | 'headers-timeout'): ChatResult => ({ kind: 'un
 
 /** Whether the group is stopped after these results, one after the other. */
 function stoppedAfter(...results: readonly ChatResult[]): boolean {
-  const ledger = new SentinelLedger();
+  const ledger = new UnknownProviderGuard();
   for (const [index, result] of results.entries()) ledger.record('rotation/support', `chat ${index}`, result);
   return ledger.forbids('rotation/support') !== undefined;
 }
@@ -40,7 +40,7 @@ describe('chats over a rotation whose members are unknown', () => {
   });
 
   it('stop no other group, and say why', () => {
-    const ledger = new SentinelLedger();
+    const ledger = new UnknownProviderGuard();
     ledger.record('rotation/support', 'POST x', meaning('upstream-failed'));
     expect(ledger.forbids('autoselect/chat')).toBeUndefined();
     expect(ledger.forbids('rotation/support')).toBe(

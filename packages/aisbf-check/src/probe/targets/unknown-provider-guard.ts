@@ -27,7 +27,7 @@ const NEW_GROUP: Group = { completed: false, doubtful: 0 };
  * Protects the providers behind a route whose members are unknown; its chats form a group. A failing member may be put into cooldown on all
  * nodes, so one provider failure stops the group everywhere. A node's own failure does not, and the next node is tried.
  */
-export class SentinelLedger {
+export class UnknownProviderGuard {
   readonly #groups = new Map<string, Group>();
 
   record(name: string, key: string, result: ChatResult): void {

@@ -54,7 +54,7 @@ export class UserAgents {
   constructor(readonly send: SendControl) {}
 
   /** Returns the User-Agent to send to the request's target, or undefined for ours. */
-  of({ to }: HttpRequest): string | undefined {
+  userAgentFor({ to }: HttpRequest): string | undefined {
     return this.#switchedTargets.has(destinationName(to)) ? CLIENT_USER_AGENT : undefined;
   }
 
@@ -71,13 +71,13 @@ export class UserAgents {
   }
 
   /** Sends the control requests, once for each scope. Returns true if the target gets the client's User-Agent from now on. */
-  async tryApplication(request: HttpRequest): Promise<boolean> {
+  async tryClientUserAgent(request: HttpRequest): Promise<boolean> {
     const control = controlFor(request);
-    if (control !== undefined && this.of(request) === undefined) {
+    if (control !== undefined && this.userAgentFor(request) === undefined) {
       const trial = this.#trials.get(scopeOf(request)) ?? dependsOnUserAgent(control, this.send);
       this.#trials.set(scopeOf(request), trial);
       if (await trial) this.#switchedTargets.add(destinationName(request.to));
     }
-    return this.of(request) !== undefined;
+    return this.userAgentFor(request) !== undefined;
   }
 }

@@ -11,7 +11,7 @@ export function codesOf(thrown: unknown): readonly string[] {
 }
 
 /** Returns the message of a thrown value, with its code. An AggregateError has no message, so that of its first part is used. */
-export function wordsOf(thrown: unknown): string {
+export function describeThrown(thrown: unknown): string {
   const [first, ...others] = chainOf(thrown);
   if (!first) return String(thrown);
   const withMessage = [first, ...others].find((error) => error.message !== '');
@@ -24,11 +24,11 @@ export function wordsOf(thrown: unknown): string {
 export const OUT_OF_RESOURCES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'EADDRNOTAVAIL', 'EADDRINUSE', 'ENOBUFS', 'ENOMEM']);
 
 /** The code of a temporary DNS failure. */
-export const LOOKUP_FAILED_FOR_NOW = 'EAI_AGAIN';
+export const TEMPORARY_DNS_FAILURE = 'EAI_AGAIN';
 
 /** Returns true if this machine failed and not the target. Only then may a request be retried. */
-export function isObserversFault(thrown: unknown): boolean {
-  return codesOf(thrown).some((code) => OUT_OF_RESOURCES.has(code) || code === LOOKUP_FAILED_FOR_NOW);
+export function isLocalFailure(thrown: unknown): boolean {
+  return codesOf(thrown).some((code) => OUT_OF_RESOURCES.has(code) || code === TEMPORARY_DNS_FAILURE);
 }
 
 /** Node uses this code for every certificate defect without a name, such as SHA-1 or a short key. Only the message says which (Node 20 to 24). */

@@ -6,10 +6,10 @@ import type { Admission, SideProbe } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
-import type { Tried } from './http/http-probe.js';
+import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
-interface Attempt extends Tried {
+interface Attempt extends HttpAttempt {
   readonly sideProbe: SideProbe | undefined;
 }
 
@@ -30,10 +30,10 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
   const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
-  let tried: Tried;
+  let tried: HttpAttempt;
   try {
     const anyway = !session.signal.aborted && session.uninterruptible.has(request.key);
-    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, anyway });
+    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible: anyway });
   } catch (error) {
     tried = { outcome: outcomeOfThrown(error) };
   }
@@ -52,22 +52,27 @@ function admissionOf(userAgent: string | undefined, limits: readonly LimitRespon
  *
  * @param maxWaitMs how long the request may wait for a rate limit
  */
-export async function sendAdmitted(session: Session, request: HttpRequest, traceparent: string, maxWaitMs: number): Promise<LastAttempt> {
+export async function sendAndResendIfBlocked(
+  session: Session,
+  request: HttpRequest,
+  traceparent: string,
+  maxWaitMs: number,
+): Promise<LastAttempt> {
   const { rateLimits, userAgents } = session;
   const latestMs = session.now() + maxWaitMs;
   const limits: LimitResponse[] = [];
   for (;;) {
-    const isLast = rateLimits.slows(request) && !(await rateLimits.turn(request, latestMs));
+    const isLast = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, latestMs));
     const fromMs = session.now();
-    const userAgent = userAgents.of(request);
+    const userAgent = userAgents.userAgentFor(request);
     const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
     const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
     const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);
-    const shouldResend = limit !== undefined || (isSuspect && (await userAgents.tryApplication(request)));
+    const shouldResend = limit !== undefined || (isSuspect && (await userAgents.tryClientUserAgent(request)));
     // A rejected chat produced no completion, so the repeat costs only a request.
-    if (!shouldResend || session.signal.aborted || session.budget.take(omit(request, ['chat'])) !== undefined) return last;
+    if (!shouldResend || session.signal.aborted || session.budget.charge(omit(request, ['chat'])) !== undefined) return last;
     if (limit !== undefined) limits.push(limit);
   }
 }

@@ -1,6 +1,6 @@
 import type { Outcome } from '../../model/observation.js';
 import { withheld } from '../scheduler/permissions.js';
-import { wordsOf } from './error-codes.js';
+import { describeThrown } from './error-codes.js';
 import { NeedMissing } from './tokens.js';
 
 /** Runs `send` and turns anything that it throws into an outcome, so that one request never ends a run. */
@@ -15,5 +15,5 @@ export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome
 /** A setting that the cluster file lacks skips the request. Any other error is a defect of this tool (class `observer`). */
 export function outcomeOfThrown(error: unknown): Outcome {
   if (error instanceof NeedMissing) return withheld('need-missing', error.message);
-  return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${wordsOf(error)}` };
+  return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${describeThrown(error)}` };
 }

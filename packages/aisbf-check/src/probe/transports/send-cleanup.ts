@@ -5,17 +5,17 @@ import type { Session } from '../session.js';
 import { safeOutcome } from './safe-outcome.js';
 
 /** Sends and records a request that cleans up. Neither the budget nor an interruption may prevent that. */
-export async function sendAnyway(session: Session, request: HttpRequest): Promise<Outcome> {
-  const { outcome, fromMs, traceparent } = await trySending(session, request);
+export async function sendCleanupRequest(session: Session, request: HttpRequest): Promise<Outcome> {
+  const { outcome, fromMs, traceparent } = await sendCleanupUnrecorded(session, request);
   return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
 }
 
 /** Sends a clean-up request without recording it. */
-export async function trySending(session: Session, request: HttpRequest) {
+export async function sendCleanupUnrecorded(session: Session, request: HttpRequest) {
   const fromMs = session.now();
   const traceparent = session.trace.next();
   const timeouts = session.context && { timeouts: timeoutsOf(session.context, request) };
-  const options = { anyway: true, userAgent: session.userAgents.of(request), ...timeouts };
+  const options = { anyway: true, userAgent: session.userAgents.userAgentFor(request), ...timeouts };
   const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, options)).outcome);
   return { outcome, fromMs, traceparent };
 }

@@ -1,15 +1,15 @@
-import { secondLook } from '../../checks/probes/second-look.js';
+import { confirmationRequest } from '../../checks/probes/second-look.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import type { LockWish, Release } from '../scheduler/locks.js';
+import type { LockRequest, Release } from '../scheduler/locks.js';
 import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
-import { chatWishes, nodeWishes, orderLock, placesOf } from '../scheduler/required-locks.js';
+import { chatLocks, nodeLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
-import { isObserversFault } from './error-codes.js';
+import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
-import { sendAdmitted } from './resend-if-blocked.js';
+import { sendAndResendIfBlocked } from './resend-if-blocked.js';
 
 /** The pauses before each retry. A request is retried only if this machine failed to send it. */
 const RETRY_PAUSES_MS = [100, 400] as const;
@@ -23,13 +23,13 @@ const SURELY_ARRIVED_MS = 250;
 const maxWaitOf = ({ afterChats, pauseMs, to }: HttpRequest): number =>
   pauseMs !== undefined || (afterChats === true && to.kind === 'balancer') ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
 
-interface TimedAttempt extends Tried {
+interface TimedAttempt extends SentRequest {
   /** True for a completion that exceeded the latency limit of its routes. */
   readonly late: boolean;
 }
 
 /** The outcome of a request, and when and how it was sent. */
-export interface Tried {
+export interface SentRequest {
   readonly outcome: Outcome;
   readonly fromMs: number;
   readonly sent: SentProbe;
@@ -43,10 +43,10 @@ export interface Tried {
 export async function sendHttp(session: Session, request: HttpRequest, bearerHeld = false): Promise<Observation> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
   if (forbidden) return session.observe(request, forbidden, session.now());
-  const unlock = await acquireLocks(session, request, chatWishes(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
   try {
     // A repeat would distort the count of a bracket.
-    const repeat = bearerHeld ? undefined : secondLook(request);
+    const repeat = bearerHeld ? undefined : confirmationRequest(request);
     const { observation, late } = await withNodeLocks(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
     // Other chats may have delayed this one. It is repeated alone before its provider is blocked for those that wait for the lock.
     if (late && repeat !== undefined && session.seen.get(repeat.key) === undefined)
@@ -58,10 +58,10 @@ export async function sendHttp(session: Session, request: HttpRequest, bearerHel
 }
 
 /** Sends a request once without recording it, for callers that poll and record only the last response. */
-export async function sendUnrecorded(session: Session, request: HttpRequest, bearerHeld = false): Promise<Tried> {
+export async function sendUnrecorded(session: Session, request: HttpRequest, bearerHeld = false): Promise<SentRequest> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
   if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
-  const unlock = await acquireLocks(session, request, chatWishes(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
   try {
     return await withNodeLocks(session, request, needsNodeAlone(request), async () => {
       const { outcome, fromMs, sent } = await send(session, request, SHORT_WAIT_MS);
@@ -72,10 +72,10 @@ export async function sendUnrecorded(session: Session, request: HttpRequest, bea
   }
 }
 
-async function acquireLocks(session: Session, request: HttpRequest, locks: readonly LockWish[]): Promise<Release> {
+async function acquireLocks(session: Session, request: HttpRequest, locks: readonly LockRequest[]): Promise<Release> {
   const sinceMs = session.now();
   const release = await session.locks.acquire(locks);
-  session.waits.locked(request, sinceMs);
+  session.queueTimes.locked(request, sinceMs);
   return release;
 }
 
@@ -85,7 +85,7 @@ const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
 
 /** Runs `work` while the request holds its node locks, its order lock and a concurrency slot. */
 async function withNodeLocks<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {
-  const unlockNodes = await acquireLocks(session, request, nodeWishes(request, session.cluster, alone));
+  const unlockNodes = await acquireLocks(session, request, nodeLocks(request, session.cluster, alone));
   // The slot is acquired last, so that a request that waits for a lock does not occupy one.
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
   const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
@@ -109,13 +109,13 @@ async function sendAndRecord(session: Session, request: HttpRequest): Promise<{ 
  * Sends a request that needs no lock. The caller holds its concurrency slot. Recording is deferred, so that the slot is free for the next
  * request as soon as the response has arrived.
  */
-export async function sendNow(session: Session, request: HttpRequest): Promise<void> {
+export async function sendLockFree(session: Session, request: HttpRequest): Promise<void> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? skippedAsUnhealthy(session, request);
   const { outcome, fromMs, sent } = forbidden
     ? { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } }
     : await send(session, request);
   const doneMs = session.now();
-  session.backlog.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
+  session.deferredWork.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
 
 /** Returns a skipped outcome if the request's target is known to be slow, or has used up the time that a run waits for it. */
@@ -126,7 +126,7 @@ export const skippedAsUnhealthy = (session: Session, request: HttpRequest): Outc
 export function forbiddenByHarm(session: Session, request: HttpRequest): Outcome | undefined {
   const unhealthy = request.chat === undefined ? undefined : skippedAsUnhealthy(session, request);
   if (unhealthy !== undefined) return unhealthy;
-  const why = session.harm.forbids(request, placesOf(request, session.cluster));
+  const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster));
   return why === undefined ? undefined : withheld('would-trip-cooldown', why);
 }
 
@@ -143,11 +143,11 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
     if (substitute) return { outcome: substitute, fromMs: session.now(), sent: { attempt }, late: false };
     const traceparent = session.trace.next();
     if (request.chat !== undefined) session.waitBudget.chatStarted();
-    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAdmitted(session, request, traceparent, maxWaitMs);
+    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, request, traceparent, maxWaitMs);
     if (request.chat !== undefined) session.waitBudget.chatEnded();
     session.budget.settle(request, outcome);
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
-    if (retryPauseMs === undefined || thrown === undefined || !isObserversFault(thrown) || session.signal.aborted) {
+    if (retryPauseMs === undefined || thrown === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
       const result = learnFrom(session, request, outcome, fromMs);
       const late = result !== undefined && isLateCompletion(result);
       session.waitBudget.record(request, outcome, fromMs, late);
@@ -158,25 +158,26 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
 }
 
 function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
-  const why = session.budget.take(request);
+  const why = session.budget.charge(request);
   return why === undefined ? undefined : withheld('budget', why);
 }
 
 /** Returns true if a chat exceeded its latency limit even without the time in which this machine was starved of CPU. */
 function isLate(session: Session, { chat }: HttpRequest, sentAt: number): boolean {
   const limitMs = chat?.lateAfterMs ?? Number.POSITIVE_INFINITY;
-  return session.now() - sentAt > limitMs && session.observer.takenSince(sentAt) > limitMs;
+  return session.now() - sentAt > limitMs && session.loadMonitor.unstarvedMsSince(sentAt) > limitMs;
 }
 
 /** Updates what is known about the target and its providers. This runs before the locks are released, so that waiting chats see it. */
 function learnFrom(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
   const target = destinationName(request.to);
   session.health.record(request, outcome);
-  if (outcome.kind === 'answered') session.harm.answered(target);
-  if (outcome.kind === 'unanswered') session.harm.unanswered(request, placesOf(request, session.cluster), outcome.class);
+  if (outcome.kind === 'answered') session.providerGuard.recordResponse(target);
+  if (outcome.kind === 'unanswered')
+    session.providerGuard.recordNoResponse(request, possibleTargetsOf(request, session.cluster), outcome.class);
   if (!request.chat || !session.context) return undefined;
   const result = chatResultOf(request, outcome, isLate(session, request, sentAt));
   const served = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
-  if (result) session.harm.record(request, served === undefined ? placesOf(request, session.cluster) : [served], result);
+  if (result) session.providerGuard.record(request, served === undefined ? possibleTargetsOf(request, session.cluster) : [served], result);
   return result;
 }

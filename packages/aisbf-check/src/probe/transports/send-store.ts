@@ -23,12 +23,12 @@ function withSecretsRestored({ redactor }: Session, request: RedisRequest): Redi
 }
 
 /** Reads MySQL or Redis as one step of a sequence that cleans up after itself. */
-export async function readWithin(session: Session, request: ReadRequest): Promise<Outcome> {
+export async function readInSequence(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.health.recordStore(request.kind, outcome);
-  if (outcome.kind === 'answered') session.harm.cacheGone = undefined;
-  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.harm.cacheGone = outcome;
+  if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
+  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
   return outcome;
 }
 
@@ -40,7 +40,7 @@ export async function readStore(session: Session, request: ReadRequest): Promise
   const skipped = session.waitBudget.skipIfUsedUp(request);
   if (skipped !== undefined) return skipped;
   const sentMs = session.now();
-  const outcome = await session.inFlight.trackStoreRead(request, readWithin(session, request));
+  const outcome = await session.inFlight.trackStoreRead(request, readInSequence(session, request));
   session.waitBudget.record(request, outcome, sentMs);
   return outcome;
 }

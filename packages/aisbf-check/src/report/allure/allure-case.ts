@@ -12,7 +12,7 @@ import { caseFailure, failureText } from '../specs/spec-failures.js';
 import { specTestName } from '../specs/test-name.js';
 import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
-import { type AllureAttachment, responsesOf } from './responses.js';
+import { type AllureAttachment, responseAttachments } from './responses.js';
 
 export interface AllureLabel {
   readonly name: string;
@@ -179,6 +179,6 @@ export function allureAttachments(judged: JudgedCase, { view, causes, record }: 
       content: terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record })),
     })),
     ...(command === undefined ? [] : [{ name: 'repeat it', type: 'text/plain', content: `${command}\n` }]),
-    ...responsesOf(judged, view),
+    ...responseAttachments(judged, view),
   ];
 }

@@ -85,7 +85,7 @@ function toAttachment(observation: Observation): AllureAttachment {
 }
 
 /** Returns the recorded responses of a test case as attachments: only the deciding one if it passed, and otherwise the first few. */
-export function responsesOf({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
+export function responseAttachments({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
   const observations = verdict.evidence.flatMap((key) => seen.get(key) ?? []);
   return observations.slice(0, verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES).map(toAttachment);
 }

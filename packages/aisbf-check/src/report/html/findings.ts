@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
-import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand, waivedWords } from '../finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand, waivedText } from '../finding-text.js';
 import { alternativeWords, FIX_WORDS, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
@@ -24,7 +24,7 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
     reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
-    waived === null ? undefined : ['waived', waivedWords(waived)],
+    waived === null ? undefined : ['waived', waivedText(waived)],
   ];
   return fields.flatMap((field) => (field === undefined ? [] : [field]));
 }

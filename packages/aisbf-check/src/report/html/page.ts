@@ -4,7 +4,7 @@ import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
 import type { Document } from '../document.js';
 import { durationText } from '../duration-text.js';
-import { groupsOf } from '../failing-cases.js';
+import { groupSimilarCases } from '../failing-cases.js';
 import { gridOf } from '../grid-data.js';
 import { headlineOf } from '../headline.js';
 import { repeatCommand } from '../repeat.js';
@@ -41,7 +41,7 @@ function failedTestCases(view: RunView, all: boolean): Markup {
   const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
   const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
   if (unsuccessful.length === 0) return NOTHING;
-  const groups = groupsOf(unsuccessful, all).map(({ first, cells }) => {
+  const groups = groupSimilarCases(unsuccessful, all).map(({ first, cells }) => {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
     const more = cells.length === 1 ? NOTHING : html`<p class="dim">${cells.map(({ id }) => id).join(', ')}</p>`;

@@ -4,7 +4,7 @@ import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import { readSecretBytes } from '../../cluster-file/read-text.js';
 import { packageInfo } from '../../model/package-info.js';
 import { environmentProxy, proxyAgents } from '../outbound/index.js';
-import { setting } from './setting.js';
+import { otlpSetting } from './setting.js';
 
 /** The gRPC exporter is an optional package that users install themselves. The HTTP exporters ship with aisbf-check. */
 const GRPC_PACKAGE = '@opentelemetry/exporter-trace-otlp-grpc';
@@ -25,9 +25,9 @@ async function grpcExporter(): Promise<SpanExporter> {
 
 /** Configures the proxy, if the environment has one. Our agent replaces the SDK's agent, so it must load the certificates that the SDK would load. */
 function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
-  if (environmentProxy(setting('ENDPOINT') ?? '', process.env) === undefined) return {};
+  if (environmentProxy(otlpSetting('ENDPOINT') ?? '', process.env) === undefined) return {};
   const [ca, cert, key] = ['CERTIFICATE', 'CLIENT_CERTIFICATE', 'CLIENT_KEY']
-    .map(setting)
+    .map(otlpSetting)
     .map((path) => (path === undefined ? undefined : readSecretBytes(path)));
   const { httpAgent, httpsAgent } = proxyAgents(process.env, { ca, cert, key });
   return { httpAgentOptions: (protocol) => (protocol === 'http:' ? httpAgent : httpsAgent) };

@@ -1,7 +1,7 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 /** How the response to one probe was used in the evaluation. */
-export interface JudgedOn {
+export interface ProbeUsage {
   /** The ids of the checks that used the response as evidence. */
   readonly checks: ReadonlySet<string>;
   /** The test cases whose result the response decided, failed ones first. */
@@ -11,7 +11,7 @@ export interface JudgedOn {
 const isFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
 /** Maps the key of each probe that is evidence for a test case to its usage. The first evidence of a test case is the one that decided it. */
-export function judgedOn(cases: RunView['cells']): ReadonlyMap<string, JudgedOn> {
+export function probeUsageByKey(cases: RunView['cells']): ReadonlyMap<string, ProbeUsage> {
   const byKey = new Map<string, { readonly checks: Set<string>; readonly decided: JudgedCase[] }>();
   const entryOf = (key: string) => {
     const entry = byKey.get(key) ?? { checks: new Set<string>(), decided: [] };

@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { SPECS_CHECK } from '../../model/spec.js';
-import type { JudgedOn } from './judged-on.js';
+import type { ProbeUsage } from './judged-on.js';
 import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
 
@@ -19,7 +19,7 @@ function nodeOf({ question, outcome }: Observation): string | undefined {
   return served ?? question.factors.node;
 }
 
-function customAttributes(observation: Observation, usage: JudgedOn | undefined): Attributes {
+function customAttributes(observation: Observation, usage: ProbeUsage | undefined): Attributes {
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
   const decided = usage?.decided ?? [];
@@ -46,7 +46,10 @@ function customAttributes(observation: Observation, usage: JudgedOn | undefined)
  * Returns the status of a span. It is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed a test case.
  * A 401 alone is not an error, because checks often expect it. Nor is a 5xx that no check evaluates: released nodes return 500 for a successful `reload-config`.
  */
-function spanStatusOf({ outcome }: Observation, usage: JudgedOn | undefined): { readonly status: SpanStatus; readonly errorType?: string } {
+function spanStatusOf(
+  { outcome }: Observation,
+  usage: ProbeUsage | undefined,
+): { readonly status: SpanStatus; readonly errorType?: string } {
   const error = (message: string, errorType: string) => ({ status: { code: SpanStatusCode.ERROR, message }, errorType });
   const httpStatus = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
   const failed = usage?.decided.find(({ verdict }) => verdict.status === 'fail')?.verdict;
@@ -61,7 +64,7 @@ function spanStatusOf({ outcome }: Observation, usage: JudgedOn | undefined): { 
 export function probeSpan(
   observation: Observation,
   { context, parent }: { readonly context: SpanContext; readonly parent: SpanContext },
-  usage: JudgedOn | undefined,
+  usage: ProbeUsage | undefined,
   cluster: Cluster,
 ): PastSpan {
   const [check] = usage?.checks ?? [];

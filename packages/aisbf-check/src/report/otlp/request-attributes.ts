@@ -19,12 +19,12 @@ import {
   DB_SYSTEM_NAME_VALUE_REDIS,
 } from '@opentelemetry/semantic-conventions/incubating';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { placeOf } from '../../cluster-file/place.js';
+import { targetAddressOf } from '../../cluster-file/place.js';
 import type { Observation } from '../../model/observation.js';
 import type { Destination, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 
 /** The name and the standard attributes of a request's span. The name has low cardinality, because backends group spans by it. */
-export interface Described {
+export interface SpanDescription {
   readonly name: string;
   readonly attributes: Attributes;
 }
@@ -38,7 +38,7 @@ const templateOf = (path: string): string =>
 
 /** Returns the attributes of a request's target. Jaeger and Tempo draw their service graph from `peer.service`. */
 function serverAttributes(to: Destination, cluster: Cluster): Attributes {
-  const url = placeOf(to, cluster)?.url;
+  const url = targetAddressOf(to, cluster)?.url;
   const service = { [ATTR_PEER_SERVICE]: to.kind === 'balancer' ? 'balancer' : to.kind === 'node' ? to.id : to.name };
   if (url === undefined || !URL.canParse(url)) return service;
   const { hostname, port, protocol } = new URL(url);
@@ -47,13 +47,13 @@ function serverAttributes(to: Destination, cluster: Cluster): Attributes {
 
 /** Returns the target's URL without credentials, followed by the path template. */
 function addressOf(to: Destination, template: string, cluster: Cluster): string | undefined {
-  const url = placeOf(to, cluster)?.url;
+  const url = targetAddressOf(to, cluster)?.url;
   if (url === undefined || !URL.canParse(url)) return undefined;
   const { origin, pathname } = new URL(url);
   return `${origin}${pathname.replace(/\/$/, '')}${template}`;
 }
 
-function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): Described {
+function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): SpanDescription {
   const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
   const pathTemplate = templateOf(request.path);
   // A spec's {{unique}} differs in every test, and backends group spans by their names.
@@ -74,7 +74,7 @@ function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, c
 /** Masks string literals. Built-in checks pass values as parameters, but a custom check may write them into the statement. */
 const withoutValues = (sql: string): string => sql.replace(/'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"/g, '?');
 
-function describeSql({ sql }: SqlRequest): Described {
+function describeSql({ sql }: SqlRequest): SpanDescription {
   const operation = /^\s*(\w+)/.exec(sql)?.[1]?.toUpperCase() ?? 'SQL';
   const table = /\b(?:from|into|update)\s+([\w.]+)/i.exec(sql)?.[1];
   const summary = table === undefined ? operation : `${operation} ${table}`;
@@ -102,7 +102,7 @@ const REDIS_COMMANDS = {
 } as const;
 
 /** Describes a probe by OpenTelemetry's conventions for HTTP, databases and TLS. It never includes bodies, headers or values. */
-export function describeRequest(observation: Observation, cluster: Cluster, check: string | undefined): Described {
+export function describeRequest(observation: Observation, cluster: Cluster, check: string | undefined): SpanDescription {
   const request: ProbeRequest = observation.question;
   switch (request.kind) {
     case 'http':

@@ -6,13 +6,13 @@ import { plural } from '../words.js';
 import { batches } from './batches.js';
 import { exporterFor } from './exporter.js';
 import { collectWarnings } from './sdk-warnings.js';
-import { setting } from './setting.js';
+import { otlpSetting } from './setting.js';
 import { SpanIds } from './span-ids.js';
 import { traceSpans } from './trace-spans.js';
 
 /** Returns the endpoint as messages show it. The path is omitted, because some vendors put the token there. */
 function endpointFor(protocol: string): string {
-  const url = setting('ENDPOINT');
+  const url = otlpSetting('ENDPOINT');
   if (url === undefined) return `http://localhost:${protocol === 'grpc' ? 4317 : 4318}`;
   return /^https?:/.test(url) && URL.canParse(url) ? new URL(url).origin : 'the address in OTEL_EXPORTER_OTLP_ENDPOINT';
 }
@@ -51,7 +51,7 @@ function withAdvice(reason: string): string {
  */
 export async function sendTrace(assessment: Assessment): Promise<string> {
   const { document, view } = assessment;
-  const protocol = setting('PROTOCOL') ?? 'http/protobuf';
+  const protocol = otlpSetting('PROTOCOL') ?? 'http/protobuf';
   const endpoint = endpointFor(protocol);
   const sdk = collectWarnings();
   let sent = 0;

@@ -21,7 +21,7 @@ export interface PastSpan {
 const MAX_LINKS = 128;
 
 /** The producer of a run's spans. Exporters group spans by the identity of these objects, so all spans must share them. */
-export interface Maker {
+export interface SpanProducer {
   readonly resource: Resource;
   readonly instrumentationScope: InstrumentationScope;
 }
@@ -33,7 +33,7 @@ interface CompatibleSpan extends ReadableSpan {
 }
 
 /** Converts a span to the form that exporters accept. It is built by hand, because the SDK can only time spans that happen now. */
-export function readableSpan(span: PastSpan, producer: Maker): CompatibleSpan {
+export function readableSpan(span: PastSpan, producer: SpanProducer): CompatibleSpan {
   const { name, kind, context, parent, status, attributes, links = [], events = [] } = span;
   const [startTime, endTime] = [millisToHrTime(span.fromMs), millisToHrTime(span.toMs)];
   return {

@@ -5,7 +5,7 @@ import { ATTR_DEPLOYMENT_ENVIRONMENT_NAME, ATTR_SERVICE_NAME, ATTR_SERVICE_VERSI
 import type { Observation } from '../../model/observation.js';
 import type { RunStarted } from '../../record/events.js';
 import type { Assessment } from '../assessment.js';
-import { judgedOn } from './judged-on.js';
+import { probeUsageByKey } from './judged-on.js';
 import { outerProbes } from './nesting.js';
 import { probeSpan } from './probe-span.js';
 import { runSpan } from './run-span.js';
@@ -62,7 +62,7 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
     yield readableSpan(run, producer);
   }
   const outerProbeOf = outerProbes(observations);
-  const usageByKey = judgedOn(cells);
+  const usageByKey = probeUsageByKey(cells);
   for (const [observation, context] of contexts) {
     const { key } = observation.question;
     const usage = usageByKey.get(key);

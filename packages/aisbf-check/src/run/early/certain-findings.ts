@@ -4,7 +4,7 @@ import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { diagnoseFully } from '../../diagnose/diagnose.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
 import { judgeRecord } from '../../judge/judge.js';
-import { restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure } from '../../judge/observer/time-verdicts.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Interim } from '../../probe/interim.js';
@@ -43,7 +43,7 @@ export function candidatesIn(interim: Interim, checks: readonly Check[], now: Da
   if (evidence.settled.size + evidence.failed.size === 0) return [];
   const { causes } = diagnoseFully(view, now);
   const candidates = causes
-    .filter((cause) => isDefinite(cause) && (!onlyTiming || decisiveCases(view, cause).every(restsOnTime)))
+    .filter((cause) => isDefinite(cause) && (!onlyTiming || decisiveCases(view, cause).every(isTimingFailure)))
     .map((cause) => ({ finding: cause.finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: cause.cells.length === 1 }));
   // A failure that is not understood yet may turn out to explain a single failed test case beside it.
   const hasUncertainError = candidates.some(

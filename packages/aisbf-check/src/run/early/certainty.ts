@@ -1,7 +1,7 @@
 import { isEqual } from 'es-toolkit';
 import { isWatch } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import { cameLate, observationsOf, restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { cameLate, isTimingFailure, observationsOf } from '../../judge/observer/time-verdicts.js';
 import { casesNamed } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Finding } from '../../model/finding.js';
@@ -20,7 +20,7 @@ export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number 
   if (support !== undefined && isBeyondDoubt(cause, support, evidence)) return CERTAIN_AFTER_MS.proven;
   if (support !== undefined && isCompleteOrRepeated(cause, support, evidence)) return CERTAIN_AFTER_MS.likely;
   if (!explainsEveryFailure(cause, evidence)) return CERTAIN_AFTER_MS.never;
-  const hasLostResponses = decisiveCases(evidence.view, cause).some((testCase) => restsOnTime(testCase) && !cameLate(testCase));
+  const hasLostResponses = decisiveCases(evidence.view, cause).some((testCase) => isTimingFailure(testCase) && !cameLate(testCase));
   return hasLostResponses ? CERTAIN_AFTER_MS.lostResponses : CERTAIN_AFTER_MS.likely;
 }
 
@@ -82,7 +82,8 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   if (awaitsCache(cause.finding, evidence) && !hasRedisKeptKeys(view, cause)) return false;
   const explained = new Set(cause.cells);
   if ([...failed].some((id) => !explained.has(id))) return false;
-  const hasTimedReads = (testCase: JudgedCase): boolean => restsOnTime(testCase) && areReadsOverTime(observationsOf(testCase, view.seen));
+  const hasTimedReads = (testCase: JudgedCase): boolean =>
+    isTimingFailure(testCase) && areReadsOverTime(observationsOf(testCase, view.seen));
   const decisive = decisiveCases(view, cause);
   return (
     decisive.length > 0 && decisive.every((testCase) => failed.has(testCase.id) && (ended.has(testCase.id) || hasTimedReads(testCase)))

@@ -8,7 +8,7 @@ import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
-import { Looks } from './looks.js';
+import { CertaintyTracker } from './looks.js';
 
 /** Test cases that wait for the end of the run learn from new responses without ending, so inspections also repeat on a timer. */
 const INSPECTION_INTERVAL_MS = 1000;
@@ -22,9 +22,9 @@ export class EarlyFindings implements InterimReader {
   /** The fingerprints of the findings that were certain when this class ended the run. Undefined if it did not. */
   endedWith: readonly string[] | undefined;
   readonly #reported = new Set<string>();
-  readonly #failureTracker: Looks;
+  readonly #failureTracker: CertaintyTracker;
   /** Slowness has its own tracker, so that it does not use up the time for failures. In a burst of probes only speed can be judged. */
-  readonly #slownessTracker: Looks;
+  readonly #slownessTracker: CertaintyTracker;
   /** How many test cases had ended at the last inspection for failures. */
   #endedCaseCount = 0;
 
@@ -34,8 +34,8 @@ export class EarlyFindings implements InterimReader {
     readonly options: EarlyOptions,
     clock: () => number = () => performance.now(),
   ) {
-    this.#failureTracker = new Looks(clock);
-    this.#slownessTracker = new Looks(clock);
+    this.#failureTracker = new CertaintyTracker(clock);
+    this.#slownessTracker = new CertaintyTracker(clock);
   }
 
   isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
@@ -45,7 +45,7 @@ export class EarlyFindings implements InterimReader {
   #areFailuresDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
     const tracker = this.#failureTracker;
     if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
-    if (this.#reported.size === 0 && atMs >= tracker.lastsAtMs) return true;
+    if (this.#reported.size === 0 && atMs >= tracker.nextCertainAtMs) return true;
     const hasMore = results.size > this.#endedCaseCount;
     // A test case that waits for the end may fail unnoticed. That is rare, so this inspects only when the results have doubled.
     if (isIdle && hasMore && results.size >= 2 * this.#endedCaseCount) return true;
@@ -58,7 +58,7 @@ export class EarlyFindings implements InterimReader {
   #isSlownessDue(atMs: number): boolean {
     const tracker = this.#slownessTracker;
     const nextMs = Math.max(MIN_SLOW_PERIOD_MS, tracker.lastMs + INSPECTION_INTERVAL_MS, SLOWNESS_BACKOFF_FACTOR * tracker.lastMs);
-    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= Math.min(nextMs, tracker.lastsAtMs);
+    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= Math.min(nextMs, tracker.nextCertainAtMs);
   }
 
   read(interim: Interim): string | undefined {
@@ -81,7 +81,7 @@ export class EarlyFindings implements InterimReader {
     const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
     if (!isForSlowness) this.#endedCaseCount = verdicts.size;
     const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
-    const findings = tracker.take(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
+    const findings = tracker.inspect(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);
   }
 }

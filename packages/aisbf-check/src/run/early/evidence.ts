@@ -4,7 +4,7 @@ import type { Check } from '../../checks/core/check.js';
 import { replay } from '../../checks/core/drive.js';
 import { judgeCase } from '../../checks/core/judge-case.js';
 import { notSent } from '../../checks/core/not-sent.js';
-import { restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure } from '../../judge/observer/time-verdicts.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Suspect } from '../../model/finding.js';
@@ -35,7 +35,7 @@ export interface InterimEvidence {
 /** Identifies a test regardless of node and identity. */
 const testKeyOf = ({ cell }: JudgedCase): string => JSON.stringify([cell.check, cell.part, cell.route, cell.entry]);
 
-const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail' && !restsOnTime(testCase);
+const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail' && !isTimingFailure(testCase);
 
 const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cases.map(({ id }) => id));
 
@@ -66,7 +66,7 @@ export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: Inte
     failed: idsOf(view.cells.filter(({ verdict }) => verdict.status === 'fail')),
     settled: idsOf(settled),
     wrong: idsOf(settled.filter(hasWrongResponse)),
-    late: idsOf(settled.filter(restsOnTime)),
+    late: idsOf(settled.filter(isTimingFailure)),
     openChecks,
     openLayers: new Set(checks.filter(({ id }) => openChecks.has(id)).map(({ layer }) => layer)),
     silentComponents: once(() => silentComponentsIn(view)),

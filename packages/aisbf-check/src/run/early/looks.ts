@@ -7,11 +7,11 @@ const BASE_ALLOWANCE_MS = 1000;
 const SHARE_OF_RUN = 0.1;
 
 /** Tracks a series of inspections of a running run: how much time they have used, and how long each finding has persisted. */
-export class Looks {
+export class CertaintyTracker {
   /** When the last inspection was, in milliseconds since the run began. */
   lastMs = 0;
   /** When the next finding will become certain, if it persists. */
-  lastsAtMs = Number.POSITIVE_INFINITY;
+  nextCertainAtMs = Number.POSITIVE_INFINITY;
   #spentMs = 0;
   /** Maps a finding's fingerprint to the time since which every inspection has shown it. */
   #sinceMs: ReadonlyMap<string, number> = new Map();
@@ -24,9 +24,9 @@ export class Looks {
   }
 
   /** Runs one inspection, and returns the findings that are certain. */
-  take(atMs: number, findCandidates: () => readonly Candidate[]): readonly Finding[] {
+  inspect(atMs: number, findCandidates: () => readonly Candidate[]): readonly Finding[] {
     this.lastMs = atMs;
-    this.lastsAtMs = Number.POSITIVE_INFINITY;
+    this.nextCertainAtMs = Number.POSITIVE_INFINITY;
     const fromMs = this.clock();
     const candidates = findCandidates();
     const tookMs = this.clock() - fromMs;
@@ -35,7 +35,7 @@ export class Looks {
     const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
     const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : sinceOf(finding) + afterMs);
-    this.lastsAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > atMs));
+    this.nextCertainAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > atMs));
     return candidates.filter((candidate) => certainAtMs(candidate) <= atMs).map(({ finding }) => finding);
   }
 }

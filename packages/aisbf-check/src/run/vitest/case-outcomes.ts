@@ -9,7 +9,7 @@ import type { SpecKind } from '../../model/spec-result.js';
 import type { Severity } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
-import { waivedWords } from '../../report/finding-text.js';
+import { waivedText } from '../../report/finding-text.js';
 import { isSpecCase, specOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
@@ -116,6 +116,6 @@ export class CaseOutcomes {
     if (verdict.status === 'fail' && spec?.severity === 'warning' && failOn !== 'warning') return 'warning';
     const [cause] = causes;
     if (cause === undefined || causes.some((finding) => failsRun(finding, failOn))) return undefined;
-    return cause.waived === null ? 'warning' : `waived ${waivedWords(cause.waived)}`;
+    return cause.waived === null ? 'warning' : `waived ${waivedText(cause.waived)}`;
   }
 }

@@ -4,7 +4,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
 import type { Assessment } from '../../report/assessment.js';
-import { renderFinding, waivedWords } from '../../report/finding-text.js';
+import { renderFinding, waivedText } from '../../report/finding-text.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { findingDetails } from './allure-details.js';
@@ -20,7 +20,7 @@ function outcomeOf(finding: Finding, record: string | null, failOn: OutcomeOptio
       state: 'failed',
       message: terminalText(runnable(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))),
     };
-  const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedWords(finding.waived)}`;
+  const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedText(finding.waived)}`;
   return { state: 'skipped', message: terminalText(reason) };
 }
 

@@ -48,7 +48,7 @@ export class StoredRun {
     return existsSync(this.#record) ? readRecord(this.#record) : undefined;
   }
 
-  keep(events: readonly RunEvent[]): void {
+  saveRecord(events: readonly RunEvent[]): void {
     const temporaryPath = `${this.#record}.part`;
     {
       using writer = new RecordWriter(temporaryPath);
@@ -79,12 +79,12 @@ export class StoredRun {
   }
 
   /** Returns what the run and all later requests have spent together. */
-  spentWith({ ended }: RunRecord): Spent {
+  totalSpent({ ended }: RunRecord): Spent {
     return addSpent(this.usage.spent, ended?.spent);
   }
 
   /** Counts the requests that a test sent after the run, and appends them to each caller's record. The final `run-ended` line is rewritten. */
-  addLater(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
+  appendRequests(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
     const { usage } = this;
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
     const observations = sent.map((observation, index) => {
@@ -96,7 +96,7 @@ export class StoredRun {
     const last = observations.at(-1);
     if (last === undefined) return;
     const durationMs = last.atMs + last.durationMs;
-    const ended: RunEvent = { ...run.ended, type: 'run-ended', at: last.at, durationMs, spent: this.spentWith(run) };
+    const ended: RunEvent = { ...run.ended, type: 'run-ended', at: last.at, durationMs, spent: this.totalSpent(run) };
     const events = [...observations.map((observation): RunEvent => ({ type: 'observed', observation })), ended];
     for (const path of usage.records) {
       truncateSync(path, readFileSync(path).lastIndexOf('\n', -2) + 1);

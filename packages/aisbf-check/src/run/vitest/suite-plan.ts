@@ -15,7 +15,7 @@ export interface SuitePlan {
 }
 
 /** Returns the item with this id. If there is none, it throws an error that suggests the most similar id. */
-export function named<T extends { readonly id: string }>(kind: string, id: string, known: readonly T[]): T {
+export function findByIdOrThrow<T extends { readonly id: string }>(kind: string, id: string, known: readonly T[]): T {
   const found = known.find((item) => item.id === id);
   if (found !== undefined) return found;
   const ids = known.map((item) => item.id);
@@ -31,11 +31,13 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const checkObjects = options.checks?.filter((check) => typeof check !== 'string');
   const needsAllChecks = isShared || checkObjects?.length !== options.checks?.length;
   const { cluster, checks: knownChecks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
-  const selected = options.checks?.map((check): CheckObject => (typeof check === 'string' ? named('check', check, knownChecks) : check));
+  const selected = options.checks?.map(
+    (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, knownChecks) : check),
+  );
   if (needsAllChecks || options.run !== undefined) {
-    for (const id of options.nodes ?? []) named('node', id, cluster.nodes);
-    for (const id of options.routes ?? []) named('route', id, cluster.routes);
-    for (const id of options.identities ?? []) named('identity', id, cluster.identities);
+    for (const id of options.nodes ?? []) findByIdOrThrow('node', id, cluster.nodes);
+    for (const id of options.routes ?? []) findByIdOrThrow('route', id, cluster.routes);
+    for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
   }
   // A check that is passed as an object replaces a known check with the same id.
   const all = [...knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check), ...(checkObjects ?? [])];

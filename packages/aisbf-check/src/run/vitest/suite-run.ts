@@ -54,7 +54,7 @@ async function probeAndStore({ subject, runOptions }: SuitePlan, stored: StoredR
     runOptions.onEvent?.(event);
   };
   const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent });
-  stored.keep(events);
+  stored.saveRecord(events);
   return result;
 }
 
@@ -85,9 +85,9 @@ export function runFollowUp(
   adjustOptions: (options: SessionRunOptions) => SessionRunOptions,
 ): Promise<RunChecksResult> {
   return stored.locked(async () => {
-    const spent = stored.spentWith(view.record);
+    const spent = stored.totalSpent(view.record);
     const result = await runInSession(folder, adjustOptions(followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent)));
-    stored.addLater(view.record, result.view.record.observations, result.view.record.ended?.spent);
+    stored.appendRequests(view.record, result.view.record.observations, result.view.record.ended?.spent);
     return result;
   });
 }

@@ -9,7 +9,7 @@ import { Session } from '../../probe/session.js';
 import { sendHttp } from '../../probe/transports/send-http.js';
 import { type NodeResponse, nodeResponse } from './node-response.js';
 import { type RequestOptions, requestAsSpec } from './spec-request.js';
-import { named, type SuitePlan } from './suite-plan.js';
+import { findByIdOrThrow, type SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 
 /** A node that your own tests can send requests to, for example with `test.each(nodes)`. */
@@ -28,15 +28,15 @@ export interface TestNode {
 async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, get: GetOptions): Promise<Outcome> {
   const { started } = view.record;
   const limit = cluster.budget?.requests;
-  if (limit !== undefined && stored.spentWith(view.record).requests >= limit)
+  if (limit !== undefined && stored.totalSpent(view.record).requests >= limit)
     return withheld('budget', `the budget of ${limit} requests is used up`);
   const session = new Session(cluster, new AbortController().signal, () => undefined, `aisbf-check/${started.tool}`, [], true, started);
   try {
     const sent = await sendHttp(session, getRequest(view.ctx, get));
-    stored.addLater(view.record, [sent], session.budget.spent);
+    stored.appendRequests(view.record, [sent], session.budget.spent);
     return sent.outcome;
   } finally {
-    session.observer.close();
+    session.loadMonitor.close();
     await session.close();
   }
 }
@@ -64,7 +64,7 @@ export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
     const path = /^GET\s+(\/\S*)$/.exec(line)?.[1];
     const needsSpec = as === NOBODY || cluster.dashboards?.some(({ id }) => id === as) === true || Object.keys(others).length > 0;
     if (path === undefined || needsSpec) return sendAsSpec(plan, run, line, node, options);
-    const bearer = as === undefined ? asNobody : asIdentity(named('identity', as, cluster.identities).id);
+    const bearer = as === undefined ? asNobody : asIdentity(findByIdOrThrow('identity', as, cluster.identities).id);
     return run.stored.locked(() => sendGet(cluster, run, { to: toNode(node), bearer, path }));
   }
 

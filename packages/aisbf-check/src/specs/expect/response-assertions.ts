@@ -1,7 +1,7 @@
 import type { CheckContext } from '../../checks/core/check.js';
 import { toJson } from '../../checks/core/json.js';
 import { jsonIn } from '../../contracts/captured-value.js';
-import { responseWords } from '../../contracts/http-response.js';
+import { describeResponseBody } from '../../contracts/http-response.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
 import type { Expected, JsonSchema, Matcher } from '../../model/spec.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
@@ -24,7 +24,7 @@ const TRUNCATED = undecided('the response is too long to be recorded in full', '
 const isTruncated = (response: Response): boolean => 'truncated' in response && response.truncated === true;
 
 const describeNonJson = (response: Response): string =>
-  response.kind === 'http' ? `a body that is not JSON (${responseWords(response)})` : 'no value';
+  response.kind === 'http' ? `a body that is not JSON (${describeResponseBody(response)})` : 'no value';
 
 function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {
   if (DROPPED_HEADERS.has(name)) return undecided(`the header ${name} carries credentials, so it is never recorded`);

@@ -1,6 +1,6 @@
 import { REJECTIONS } from '../../checks/scenarios/chat-result.js';
 import type { Responded } from '../../contracts/exchange.js';
-import { responseWords } from '../../contracts/http-response.js';
+import { describeResponseBody } from '../../contracts/http-response.js';
 import type { Assertion, SourceLocation, SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { SpecResult } from '../call-result.js';
@@ -36,11 +36,11 @@ function mismatchOf(assertion: Assertion, exchange: Responded): Mismatch | undef
 
 /** A node can send 200 and then an error: a rotation whose members all failed, a stream that breaks off, an empty completion. */
 function incompleteResponse({ http, request, reading: { meaning } }: Responded): Mismatch | undefined {
-  if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', responseWords(http));
+  if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
   if (meaning.code !== 'completed') return mismatch('a completion', `${http.status}: ${meaning.detail}`);
   const isStream = http.headers['content-type']?.startsWith('text/event-stream') === true;
-  return request.chat.stream === true && !isStream ? mismatch('a stream', responseWords(http)) : undefined;
+  return request.chat.stream === true && !isStream ? mismatch('a stream', describeResponseBody(http)) : undefined;
 }
 
 /** Evaluates the `status` and `refused` expectations of a spec's step. A step with neither must return 2xx. Returns undefined if they are met. */

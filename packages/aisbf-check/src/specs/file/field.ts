@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Path } from '../../cluster-file/yaml-source.js';
-import { findingsOf } from '../../cluster-file/zod-problems.js';
+import { toValidationErrors } from '../../cluster-file/zod-problems.js';
 import type { SourceLocation } from '../../model/spec.js';
 import type { SpecSource } from './spec-source.js';
 import { type Bindings, fillText, fillValue, isMap } from './variables.js';
@@ -98,7 +98,7 @@ export class Field {
   }
 
   private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {
-    for (const { path, at, message } of findingsOf(issues, schema, this.value, this.path.length === 0)) {
+    for (const { path, at, message } of toValidationErrors(issues, schema, this.value, this.path.length === 0)) {
       const field = path.reduce<Field>((parent, key) => parent.get(key), this);
       this.source.errors.push({ path: field.path, at, message });
     }

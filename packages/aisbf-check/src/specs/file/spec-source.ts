@@ -1,7 +1,7 @@
 import type { Problem } from '../../cluster-file/problem.js';
 import { problemsIn } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
-import type { Finding } from '../../cluster-file/zod-problems.js';
+import type { ValidationError } from '../../cluster-file/zod-problems.js';
 import type { JsonSchema, SourceLocation } from '../../model/spec.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
@@ -9,8 +9,8 @@ const MAX_LINE_LENGTH = 500;
 
 /** One file that holds specs, with the mistakes that were found in it so far. */
 export class SpecSource {
-  readonly errors: Finding[] = [];
-  readonly warnings: Finding[] = [];
+  readonly errors: ValidationError[] = [];
+  readonly warnings: ValidationError[] = [];
   /** The schema files that its specs name, by path. Many specs may name the same one. */
   readonly schemaFiles = new Map<string, JsonSchema>();
 

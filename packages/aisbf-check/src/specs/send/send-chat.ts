@@ -1,6 +1,6 @@
 import { end, type Judging } from '../../checks/core/judging.js';
 import { needMissing } from '../../checks/core/results.js';
-import { isWrongWay, meaningOf } from '../../checks/scenarios/ways.js';
+import { isWrongTarget, meaningOf } from '../../checks/scenarios/ways.js';
 import type { ChatTarget } from '../../contracts/contract.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
@@ -39,7 +39,7 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
   for (const target of targets) {
     const sent = yield* sendTo(target, action, call);
     const meaning = sent.request.kind === 'http' ? yield* meaningOf(sent.request) : undefined;
-    if (meaning === undefined || !isWrongWay(meaning)) return sent;
+    if (meaning === undefined || !isWrongTarget(meaning)) return sent;
     first ??= sent;
   }
   return first ?? end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${name}`));

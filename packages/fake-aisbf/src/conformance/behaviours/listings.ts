@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Asker, type Behaviour, behaviour, type Reply, whole } from '../behaviour.js';
+import { type Asker, type Behaviour, behaviour, type Reply, statusAndBody } from '../behaviour.js';
 
 const record = z.record(z.string(), z.unknown());
 const models = z.object({ data: z.array(z.looseObject({ type: z.string(), source: z.string().optional() })) });
@@ -47,7 +47,7 @@ const define = (
   title: string,
   citation: string,
   path: string,
-  show: Behaviour['show'] = whole,
+  show: Behaviour['show'] = statusAndBody,
   as: Asker = 'global',
 ): Behaviour => behaviour({ id, title, citation, request: { as, path } }, show);
 
@@ -59,7 +59,7 @@ export const listings: readonly Behaviour[] = [
   define('models-provider', 'GET /api/models without a token: a provider', '1.4, D8', '/api/models', entryKeys('provider'), 'nobody'),
   define('models-rotation', 'GET /api/models without a token: a rotation', '1.4', '/api/models', entryKeys('rotation'), 'nobody'),
   define('models-autoselect', 'GET /api/models without a token: an autoselect', '1.4', '/api/models', entryKeys('autoselect'), 'nobody'),
-  define('models-v1', 'GET /v1/models without a token', '1.4', '/v1/models', whole, 'nobody'),
+  define('models-v1', 'GET /v1/models without a token', '1.4', '/v1/models', statusAndBody, 'nobody'),
   define('model-unknown', 'GET /api/v1/models/ID of an unknown one', '1.4', '/api/v1/models/aisbf-check/none'),
   define('providers', 'GET /api/v1/providers', '1.3', '/api/v1/providers', memberKeys('providers')),
   define('rotations', 'GET /api/rotations', '1.4', '/api/rotations', memberKeys()),

@@ -1,7 +1,7 @@
-import { type Asker, type Behaviour, behaviour, type Reply, whole } from '../behaviour.js';
+import { type Asker, type Behaviour, behaviour, type Reply, statusAndBody } from '../behaviour.js';
 
 /** Masks the list of available names in an error, because it differs between clusters. */
-const withoutAvailableNames = (reply: Reply): string => whole(reply).replace(/(Available[\w ]*): \[[^\]]*\]/, '$1: […]');
+const withoutAvailableNames = (reply: Reply): string => statusAndBody(reply).replace(/(Available[\w ]*): \[[^\]]*\]/, '$1: […]');
 
 const chat = (model: string): string => JSON.stringify({ model, messages: [{ role: 'user', content: 'aisbf-check' }] });
 

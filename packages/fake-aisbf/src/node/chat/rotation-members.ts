@@ -48,7 +48,7 @@ export async function availableMembers(
  * Sorts candidates by descending weight: a weight is a priority, not a share of the traffic. Candidates that share the top weight rotate
  * round-robin. The position is kept per process, so every node starts with the first.
  */
-export function inOrder(node: FakeNode, roundRobinKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
+export function orderByPriority(node: FakeNode, roundRobinKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
   const sorted = [...candidates].sort((a, b) => b.weight - a.weight);
   const top = sorted.filter((candidate) => candidate.weight === sorted[0]?.weight);
   if (top.length < 2) return sorted;

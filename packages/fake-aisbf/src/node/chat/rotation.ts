@@ -9,7 +9,7 @@ import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { withContext } from './direct.js';
 import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withNotice } from './failover.js';
 import { allFailed, maxAttempts, noneAvailable } from './rotation-errors.js';
-import { availableMembers, type Candidate, inOrder, type RotationOwner } from './rotation-members.js';
+import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimate, recordResponse } from './usage.js';
 
 export interface RotationChat {
@@ -84,7 +84,7 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
   const { node, rotation, owner, request } = chat;
   const failure = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
   const { candidates, skipped } = await availableMembers(node, rotation, owner);
-  const ordered = inOrder(node, `${chat.rotationId}:${owner.ownerId ?? ''}`, candidates);
+  const ordered = orderByPriority(node, `${chat.rotationId}:${owner.ownerId ?? ''}`, candidates);
   const preferred = ordered[0];
   if (preferred === undefined) return noneAvailable(failure, skipped);
   const givenUp: Candidate[] = [];

@@ -22,7 +22,7 @@ function parseObject(text: string): JsonObject | undefined {
 /** Before each chat, the release requests `/api/tags` and accepts any JSON object, whatever the status. */
 async function checkConnection({ node, id, config }: ProviderParts): Promise<void> {
   try {
-    const response = await node.upstream.ask({ provider: id, method: 'GET', url: `${config.endpoint}/api/tags`, timeoutMs: 10_000 });
+    const response = await node.upstream.send({ provider: id, method: 'GET', url: `${config.endpoint}/api/tags`, timeoutMs: 10_000 });
     if (parseObject(response.text) === undefined) throw new UpstreamError(jsonErrorText(response.text));
   } catch (cause) {
     throw new UpstreamError(`Cannot connect to Ollama at ${config.endpoint}: ${messageOf(cause)}`, undefined, { cause });
@@ -90,7 +90,7 @@ export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<
   return countingFailures(parts, async () => {
     await checkConnection(parts);
     const call = generateCall(parts, request, false);
-    const response = await parts.node.upstream.ask(call);
+    const response = await parts.node.upstream.send(call);
     if (response.status === 429) await parts.state.disableFor(retryAfter(response));
     if (response.status >= 400) throw statusError(response.status, call.url);
     const generated = readGenerated(response.text);

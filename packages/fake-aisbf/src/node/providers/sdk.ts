@@ -62,7 +62,7 @@ async function sendWithRetries(parts: ProviderParts, call: UpstreamCall): Promis
     const last = attempt === maxRetries;
     let response: UpstreamResponse | undefined;
     try {
-      response = await parts.node.upstream.ask(call);
+      response = await parts.node.upstream.send(call);
       if (last || !isRetried(response.status)) return response;
     } catch (cause) {
       const timedOut = cause instanceof UpstreamError && cause.message === 'Request timed out.';

@@ -1,7 +1,7 @@
 import { defineFault } from '../../faults/define-fault.js';
 import { expectedWarning, suspect } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
-import { throughBalancer } from '../../faults/observe/through-balancer.js';
+import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { handlesOf } from './handles-of.js';
 
 /** The balancer ejected a node after one failure and never took it back. This needs at least 2 nodes. */
@@ -16,7 +16,7 @@ export const balancerEjectedNode = defineFault({
     handlesOf(lab).balancer.eject(true);
     const { balancer } = lab.node(target).wires;
     await balancer.refuse();
-    await throughBalancer(lab);
+    await sampleBalancerStatuses(lab);
     await balancer.revert();
   },
   async undo({ lab }) {
@@ -25,7 +25,7 @@ export const balancerEjectedNode = defineFault({
   async prove({ lab, place: target }) {
     const node = lab.node(target);
     const before = node.wires.balancer.connections;
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     const newConnections = node.wires.balancer.connections - before;
     const isListening = await listens(node.own);

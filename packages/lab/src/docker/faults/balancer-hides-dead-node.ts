@@ -1,7 +1,7 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
-import { throughBalancer } from '../../faults/observe/through-balancer.js';
+import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { handlesOf } from './handles-of.js';
 
 /** A node is dead, but the balancer retries on the next one, so clients notice nothing. This needs at least 2 nodes. */
@@ -27,12 +27,12 @@ export const balancerHidesDeadNode = defineFault({
   },
   async prove({ lab, place: target }) {
     const open = await listens(lab.node(target).own);
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
       inForce: !open && failed === 0,
       seen: `the port of ${target} is ${open ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

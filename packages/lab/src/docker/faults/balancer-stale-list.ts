@@ -1,7 +1,7 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
-import { throughBalancer } from '../../faults/observe/through-balancer.js';
+import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { nodeOf } from '../../spec/spec.js';
 import { handlesOf } from './handles-of.js';
 
@@ -25,7 +25,7 @@ export const balancerStaleList = defineFault({
     lab.balancer.upstreams.drop(keyOf(target));
   },
   async prove({ lab, place: target }) {
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     const isListening = await listens(lab.node(target).own);
     const { output } = await handlesOf(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
@@ -36,5 +36,5 @@ export const balancerStaleList = defineFault({
     };
   },
   expect: (spec, target) =>
-    expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+    expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
 });

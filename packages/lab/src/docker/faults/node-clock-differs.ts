@@ -1,5 +1,5 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect } from '../../faults/expect.js';
+import { expectedFinding, suspect } from '../../faults/expect.js';
 import { send } from '../../send.js';
 import { handlesOf } from './handles-of.js';
 
@@ -44,5 +44,5 @@ export const nodeClockDiffers = defineFault({
       seen: `its container's clock is ${ahead} days ahead of this machine's (is libfaketime in the image of the nodes?); it returns ${status}`,
     };
   },
-  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,7 +1,7 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
-import { listens, probeReachability } from '../../faults/observe/tcp.js';
-import { throughBalancer } from '../../faults/observe/through-balancer.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { listens, probeTcpPort } from '../../faults/observe/tcp.js';
+import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import type { Endpoint } from '../../net/endpoint.js';
 import { NODE_PORT } from '../docker-node.js';
 import { handlesOf } from './handles-of.js';
@@ -13,7 +13,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 /** Waits until connections to a removed address fail. They hang for as long as the kernel still has the address cached. */
 async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
-  while ((await probeReachability(endpoint, CONNECT_TIMEOUT_MS)) !== 'closed' && Date.now() < deadline);
+  while ((await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS)) !== 'closed' && Date.now() < deadline);
 }
 
 /** A node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
@@ -39,7 +39,7 @@ export const nodeCutFromBalancer = defineFault({
     const { front, container } = handlesOf(lab).node(target).docker;
     const isInNetwork = front !== undefined && (await container().networks()).includes(front.name);
     const isListening = await listens(lab.node(target).own);
-    const statuses = await throughBalancer(lab);
+    const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
       inForce: isListening && !isInNetwork && failed > 0,
@@ -47,5 +47,5 @@ export const nodeCutFromBalancer = defineFault({
     };
   },
   expect: (spec, target) =>
-    expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+    expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
 });

@@ -1,5 +1,5 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { handlesOf, stateOf } from './handles-of.js';
 
@@ -28,5 +28,5 @@ export const nodeCutOff = defineFault({
       seen: `its container ${Running ? 'runs' : 'does not run'} in ${networks.length} networks; its port is ${open ? 'open' : 'out of reach'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,5 +1,5 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { stateOf } from './handles-of.js';
 
@@ -24,5 +24,5 @@ export const nodeKilled = defineFault({
       seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

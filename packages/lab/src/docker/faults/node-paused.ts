@@ -1,5 +1,5 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { send } from '../../send.js';
 import { stateOf } from './handles-of.js';
@@ -30,5 +30,5 @@ export const nodePaused = defineFault({
       seen: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${open ? 'open' : 'closed'} and ${outcome}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

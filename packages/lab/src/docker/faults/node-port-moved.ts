@@ -1,5 +1,5 @@
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { NODE_PORT } from '../docker-node.js';
 import { handlesOf } from './handles-of.js';
@@ -40,5 +40,5 @@ export const nodePortMoved = defineFault<number>({
       seen: `it was published at ${oldPort ?? 'no other port'} (${isOldPortOpen ? 'open' : 'closed'}) and is at ${newPort} (${isNewPortOpen ? 'open' : 'closed'})`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -1,6 +1,6 @@
 import type { Fault } from '../../faults/define-fault.js';
 import { defineFault } from '../../faults/define-fault.js';
-import { expected, suspect, symptoms } from '../../faults/expect.js';
+import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import type { Expected } from '../../lab.js';
 import type { LabSpec } from '../../spec/spec.js';
 import { handlesOf } from './handles-of.js';
@@ -45,7 +45,7 @@ function nodeCutFrom({ store, title }: CutOptions): Fault {
     },
     // The node waits for the store in every request, so from outside it is the node that hangs or fails.
     expect: (spec: LabSpec, target: string): Expected =>
-      expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+      expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
   });
 }
 

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:tls';
 import { LOOPBACK } from 'fake-aisbf/net';
-import type { Fronted } from '../behind-tls.js';
+import type { NodeTlsProxy } from '../behind-tls.js';
 
 /** The result of a TLS handshake with one node. */
-export interface Seen {
+export interface HandshakeResult {
   readonly node: string;
   /** The error code, e.g. `CERT_HAS_EXPIRED`, if the handshake failed. */
   readonly refusedFor?: string;
@@ -14,7 +14,7 @@ export interface Seen {
 }
 
 /** Performs a TLS handshake with a node's TLS proxy (`front`), as a client that trusts the lab's CA. */
-export async function meet({ node, ca, front }: Fronted): Promise<Seen> {
+export async function tryTlsHandshake({ node, ca, front }: NodeTlsProxy): Promise<HandshakeResult> {
   const socket = connect({ host: LOOPBACK, port: front.port, ca: await readFile(ca) });
   try {
     await once(socket, 'secureConnect');

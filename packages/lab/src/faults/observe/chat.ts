@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
-import { tokenDoor } from '../../ready.js';
+import { tokenCheckPath } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
 
 /** Makes a node look up a user's token in its database. It prefers the dedicated test user (`harness`), which no route uses. */
 export function probeAsUser(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find(({ harness }) => harness === true) ?? users[0];
-  return send(`${node.url}${tokenDoor(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
+  return send(`${node.url}${tokenCheckPath(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
 }
 
 export interface ChatOptions {
@@ -19,7 +19,7 @@ export interface ChatOptions {
 }
 
 /** Returns the provider that proofs call by default: the lab's first. */
-export function usualProvider(lab: Lab): { readonly id: string; readonly model: string } {
+export function defaultLabProvider(lab: Lab): { readonly id: string; readonly model: string } {
   const [first] = lab.spec.providers;
   if (first === undefined) throw new Error('Failed to call a provider: the lab has none. Please report this.');
   return first;
@@ -28,8 +28,8 @@ export function usualProvider(lab: Lab): { readonly id: string; readonly model: 
 /**
  * Sends a chat with a unique prompt, which no cache holds, to a node or the balancer. It uses the global token of the node's environment.
  */
-export function chatOn(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOptions = {}): Promise<Reply> {
-  const { id, model } = usualProvider(lab);
+export function sendUniqueChat(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOptions = {}): Promise<Reply> {
+  const { id, model } = defaultLabProvider(lab);
   const token = node === lab.staging ? lab.token(lab.spec.stagingIdentity.id) : lab.internals.secrets.own;
   return send(`${node.url}/api/v1/chat/completions`, {
     ...(options.token === false ? {} : { token }),
@@ -38,6 +38,6 @@ export function chatOn(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOption
 }
 
 /** Formats a response as its status and the start of its body. */
-export function inShort({ status, text }: Reply): string {
+export function summarizeReply({ status, text }: Reply): string {
   return `${status} ${text.slice(0, 120)}`;
 }

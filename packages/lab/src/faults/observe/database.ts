@@ -5,7 +5,7 @@ import { probeAsUser } from './chat.js';
 import { watchMysql } from './mysql-log.js';
 
 /** Makes a node look up a token, and returns the accounts with which it queried the shared MySQL meanwhile. */
-export async function accountsSeen(lab: Lab, node: LabNode): Promise<readonly string[]> {
+export async function mysqlAccountsUsedBy(lab: Lab, node: LabNode): Promise<readonly string[]> {
   const statements = await watchMysql(lab.mysql, () => probeAsUser(lab, node));
   return [...new Set(statements.filter(({ host }) => host === node.spec.host).map(({ account }) => account))];
 }

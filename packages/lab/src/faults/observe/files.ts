@@ -8,13 +8,13 @@ const rotationsFileSchema = z.object({
 });
 
 /** Reads a file from a node's configuration folder, `HOME/.aisbf`. */
-export function fileOf(node: LabNode, name: string): Promise<string> {
+export function readNodeFile(node: LabNode, name: string): Promise<string> {
   return readFile(path.join(node.home, '.aisbf', name), 'utf8');
 }
 
 /** Returns the provider ids of each rotation in a node's rotations.json. */
 export async function rotationsOnDisk(node: LabNode): Promise<readonly (readonly string[])[]> {
-  const { rotations } = rotationsFileSchema.parse(JSON.parse(await fileOf(node, 'rotations.json')));
+  const { rotations } = rotationsFileSchema.parse(JSON.parse(await readNodeFile(node, 'rotations.json')));
   return Object.values(rotations).map(({ providers }) => providers.map((member) => member.provider_id));
 }
 

@@ -17,7 +17,7 @@ const NAMED_ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '
  * Parses a line of MONITOR output, e.g. `+1339518083.107412 [0 127.0.0.1:60866] "setex" "a:b" "10" "{\"c\":1}"`.
  * Returns undefined for any other line. Redis's `sdscatrepr` escapes unprintable bytes as `\xHH`; each becomes 1 character.
  */
-export function monitorLine(line: string): RedisCommand | undefined {
+export function parseMonitorLine(line: string): RedisCommand | undefined {
   const { source, words } = LINE.exec(line)?.groups ?? {};
   if (source === undefined || words === undefined) return undefined;
   const [command = '', key = ''] = [...words.matchAll(WORD)].map(([, word = '']) => unescapeWord(word));

@@ -7,7 +7,7 @@ export interface Statement {
   /** The client's address. Each node of the lab connects from a different one. */
   readonly host: string;
   /** The SQL text. */
-  readonly said: string;
+  readonly sql: string;
 }
 
 /** Returns the statements that MySQL receives while `during` runs. It enables the general log for that time only. */
@@ -30,5 +30,5 @@ export async function watchMysql(server: Mariadb, during: () => Promise<unknown>
 function toStatement(userHost: string, said: string): Statement[] {
   const match = /^(.*)\[(.*)\] @ .*\[(.*)\]/.exec(userHost);
   const [, , account, host] = match ?? [];
-  return account === undefined || host === undefined ? [] : [{ account, host, said }];
+  return account === undefined || host === undefined ? [] : [{ account, host, sql: said }];
 }

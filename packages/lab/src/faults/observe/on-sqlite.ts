@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
 import type { Lab, Proof } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
-import { accountsSeen, sqliteFile } from './database.js';
+import { mysqlAccountsUsedBy, sqliteFile } from './database.js';
 import { fileExists } from './files.js';
 
 /** Proves that a node uses SQLite: it sends nothing to MySQL during a token lookup, and its database file exists. */
-export async function servesFromFile(lab: Lab, node: LabNode): Promise<Proof> {
-  const accounts = await accountsSeen(lab, node);
+export async function proveUsesSqlite(lab: Lab, node: LabNode): Promise<Proof> {
+  const accounts = await mysqlAccountsUsedBy(lab, node);
   const hasFile = await fileExists(sqliteFile(node));
   return {
     inForce: accounts.length === 0 && hasFile,
@@ -15,7 +15,7 @@ export async function servesFromFile(lab: Lab, node: LabNode): Promise<Proof> {
 }
 
 /** Deletes a node's SQLite file with its log and lock files. The node must have stopped using it. */
-export async function removeFile(node: LabNode): Promise<void> {
+export async function deleteSqliteFile(node: LabNode): Promise<void> {
   const file = sqliteFile(node);
   await Promise.all(['', '-wal', '-shm', '.lock'].map((suffix) => rm(`${file}${suffix}`, { force: true, recursive: true })));
 }

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { Redis } from 'ioredis';
 import type { Endpoint } from '../../net/endpoint.js';
-import { monitorLine, type RedisCommand } from './monitor-line.js';
+import { parseMonitorLine, type RedisCommand } from './monitor-line.js';
 
 /**
  * Returns the commands that Redis receives while `during` runs, using MONITOR.
@@ -47,7 +47,7 @@ async function* linesOf(socket: Socket): AsyncGenerator<string, undefined> {
 async function commandsUntil(endMarker: string, lines: AsyncIterable<string>): Promise<readonly RedisCommand[]> {
   const commands: RedisCommand[] = [];
   for await (const line of lines) {
-    const command = monitorLine(line);
+    const command = parseMonitorLine(line);
     if (command === undefined) throw new Error(`it sent the unexpected line ${JSON.stringify(line)}`);
     if (command.key === endMarker) return commands;
     commands.push(command);

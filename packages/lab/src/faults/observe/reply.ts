@@ -9,7 +9,7 @@ export async function replyWithin(url: string, timeoutMs: number): Promise<Reply
 const TIMEOUT_MS = 30_000;
 
 /** Returns how many milliseconds `GET /` takes on a new connection. */
-export async function rootMs(url: string): Promise<number> {
+export async function measureRootLatencyMs(url: string): Promise<number> {
   const startMs = performance.now();
   await replyWithin(`${url}/`, TIMEOUT_MS);
   return Math.round(performance.now() - startMs);

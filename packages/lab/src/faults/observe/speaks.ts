@@ -6,7 +6,7 @@ import type { Endpoint } from '../../net/endpoint.js';
  *
  * @param request is sent first. Omit it for servers that begin with a greeting, such as MySQL.
  */
-export function speaks({ host, port }: Endpoint, timeoutMs: number, request = ''): Promise<boolean> {
+export function sendsAnyData({ host, port }: Endpoint, timeoutMs: number, request = ''): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
     const finish = (hasData: boolean): void => {

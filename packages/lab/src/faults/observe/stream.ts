@@ -33,7 +33,7 @@ export async function streamFrom(lab: Lab, url: string): Promise<readonly string
 }
 
 /** Requests a streamed chat and counts its chunks. */
-export const piecesOfStream = async (lab: Lab, url: string): Promise<number> => (await streamFrom(lab, url)).length;
+export const countStreamChunks = async (lab: Lab, url: string): Promise<number> => (await streamFrom(lab, url)).length;
 
 /** Requests a streamed chat and returns whether it reached its end marker. */
-export const isWholeStream = async (lab: Lab, url: string): Promise<boolean> => (await streamFrom(lab, url)).join('').includes('[DONE]');
+export const isStreamComplete = async (lab: Lab, url: string): Promise<boolean> => (await streamFrom(lab, url)).join('').includes('[DONE]');

@@ -2,13 +2,13 @@ import { connect } from 'node:net';
 import type { Endpoint } from '../../net/endpoint.js';
 
 /** `closed` means that the connection was refused or the host is unreachable. `silent` means that the attempt timed out. */
-export type Knock = 'open' | 'closed' | 'silent';
+export type PortState = 'open' | 'closed' | 'silent';
 
 /** Opens a TCP connection, sends nothing, and returns the state of the port. */
-export function probeReachability({ host, port }: Endpoint, timeoutMs = 2000): Promise<Knock> {
+export function probeTcpPort({ host, port }: Endpoint, timeoutMs = 2000): Promise<PortState> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
-    const finish = (state: Knock): void => {
+    const finish = (state: PortState): void => {
       socket.destroy();
       resolve(state);
     };
@@ -20,5 +20,5 @@ export function probeReachability({ host, port }: Endpoint, timeoutMs = 2000): P
 
 /** Returns whether the port accepts connections. */
 export async function listens(endpoint: Endpoint): Promise<boolean> {
-  return (await probeReachability(endpoint)) === 'open';
+  return (await probeTcpPort(endpoint)) === 'open';
 }

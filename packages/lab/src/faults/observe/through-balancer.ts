@@ -5,7 +5,7 @@ import { send } from '../../send.js';
 const NO_RESPONSE_STATUS = 599;
 
 /** Sends `GET /` through the balancer until round-robin has reached every upstream twice. Returns the statuses in order. */
-export async function throughBalancer(lab: Lab): Promise<readonly number[]> {
+export async function sampleBalancerStatuses(lab: Lab): Promise<readonly number[]> {
   const statuses: number[] = [];
   for (let sent = 0; sent < 2 * lab.balancer.upstreams.current().length; sent += 1) {
     const response = send(`${lab.balancer.url}/`).then(({ status }) => status);

@@ -1,6 +1,6 @@
 import type { Document, Finding } from 'aisbf-check';
 import { expect, it } from 'vitest';
-import { expected, suspect } from '../../faults/expect.js';
+import { expectedFinding, suspect } from '../../faults/expect.js';
 import { judgeVariation, type VariationResult } from './judge-variation.js';
 
 const down: Finding = {
@@ -42,6 +42,6 @@ it.each<Row>([
   ['the fault as a warning', 'missed', [down], 0],
   ['the fault and something else', 'accused', [down, other], 1],
 ])('in a pair, %s is %s', (_, result, findings, exitCode) => {
-  const fault = expected(null, 'cache', 'infrastructure', suspect.store('redis'));
+  const fault = expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis'));
   expect(judgeVariation({ findings, exitCode }, { says: 'named' }, fault)).toBe(result);
 });

@@ -5,7 +5,7 @@ import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
 import { z } from 'zod';
 import { LabUsageError } from '../../errors.js';
 import type { Expected } from '../../lab.js';
-import { keptShape } from '../kept-faults.js';
+import { storedFaultSchema } from '../kept-faults.js';
 import { outcomeOf, type VariationOutcome } from './outcome.js';
 import { type VariationCase, type VariationPlan, variationCaseName } from './plan.js';
 
@@ -34,7 +34,7 @@ async function writeJsonAtomically(file: string, value: unknown): Promise<void> 
 }
 
 /** The `--records` folder of `score --variations`. It stores the plan and, for each finished case, the run record and the expected finding. */
-export class KeptCases {
+export class StoredCases {
   readonly #folder: string;
 
   constructor(folder: string) {
@@ -45,7 +45,7 @@ export class KeptCases {
     return readJsonIfPresent(join(this.#folder, 'plan.json'), planSchema);
   }
 
-  async keepPlan(plan: VariationPlan): Promise<void> {
+  async storePlan(plan: VariationPlan): Promise<void> {
     await mkdir(this.#folder, { recursive: true });
     await writeJsonAtomically(join(this.#folder, 'plan.json'), plan);
   }
@@ -66,7 +66,7 @@ export class KeptCases {
 
   /** Judges the case's stored record with the current checks and rules. Returns undefined if the case was not finished. */
   async judge(variationCase: VariationCase): Promise<VariationOutcome | undefined> {
-    const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(keptShape));
+    const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(storedFaultSchema));
     const record = this.#file(variationCase, 'ndjson');
     if (faults === undefined || !existsSync(record)) return undefined;
     return outcomeOf(variationCase, assessOnItsDay(await readRecord(record), allChecks).document, faults[0]?.expected);

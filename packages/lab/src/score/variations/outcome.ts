@@ -1,7 +1,7 @@
 import type { Document } from 'aisbf-check';
 import type { Drawn } from '../../faults/ranges.js';
 import type { Expected } from '../../lab.js';
-import { valuesOf } from '../../variations/apply-variation.js';
+import { drawVariationValues } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
 import { judgeVariation, RESULTS, type VariationResult } from './judge-variation.js';
 import { type VariationCase, variationCaseName } from './plan.js';
@@ -24,7 +24,7 @@ export function outcomeOf(variationCase: VariationCase, document: Document, faul
   return {
     ...variationCase,
     result: judgeVariation(document, variation, fault),
-    drawn: valuesOf(variation, variationCase.seed),
+    drawn: drawVariationValues(variation, variationCase.seed),
     said: summary,
   };
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { sortBy } from 'es-toolkit';
-import { isAmong } from '../../faults/define-fault.js';
+import { isFaultListed } from '../../faults/define-fault.js';
 import { findFault } from '../../faults/find-fault.js';
 import { allFaults, faultTargets } from '../../faults/registry.js';
 import type { NodeKindName } from '../../lab-options.js';
@@ -48,7 +48,7 @@ function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: Vari
   const spec = labSpec({ nodes: 3 });
   const possible = (faults.length > 0 ? faults : allFaults.map(({ id }) => id)).flatMap((text) => {
     const { fault, place } = findFault(text, spec);
-    if (isAmong(fault, [...sameAs, ...masks, ...excludes]) || !allFaults.includes(fault)) return [];
+    if (isFaultListed(fault, [...sameAs, ...masks, ...excludes]) || !allFaults.includes(fault)) return [];
     if (nodeKind === 'real' && !fault.released) return [];
     const targets = text.includes(':') ? [place] : faultTargets(fault, spec).map((one) => one.place);
     return { id: fault.id, place: targets[hashToNumber(seed, variation.id, fault.id, 'target') % targets.length] ?? '' };

@@ -6,8 +6,8 @@ import { startLab } from '../../start-lab.js';
 import { applyVariation } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
 import { checkLab } from '../diagnose-lab.js';
-import type { StandingLab } from '../standing-lab.js';
-import type { KeptCases } from './kept-cases.js';
+import type { ReusableLab } from '../standing-lab.js';
+import type { StoredCases } from './kept-cases.js';
 import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 
@@ -23,7 +23,7 @@ async function retryWhileBusy(run: () => Promise<RunChecksResult>): Promise<RunC
   return result;
 }
 
-function diagnose(lab: Lab, variationCase: VariationCase, storedCases: KeptCases | undefined): Promise<VariationOutcome> {
+function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {
   const fault = variationCase.fault && findFault(variationCase.fault.id, lab.spec).fault.on(lab, variationCase.fault.place);
   const runAndJudge = async () => {
     const result = await retryWhileBusy(async () => checkLab(lab, { record: await storedCases?.begin(variationCase) }));
@@ -34,7 +34,11 @@ function diagnose(lab: Lab, variationCase: VariationCase, storedCases: KeptCases
 }
 
 /** Applies a variation (a healthy change to the cluster), injects its fault, runs the diagnosis and reverts both. A lab failure gives `not-run`. */
-export async function runCase(reusableLab: StandingLab, variationCase: VariationCase, storedCases?: KeptCases): Promise<VariationOutcome> {
+export async function runCase(
+  reusableLab: ReusableLab,
+  variationCase: VariationCase,
+  storedCases?: StoredCases,
+): Promise<VariationOutcome> {
   const variation = findVariation(variationCase.variation);
   try {
     if (variation.ownLab !== undefined) {

@@ -1,7 +1,7 @@
 import { range, sortBy } from 'es-toolkit';
-import { waits, work } from '../run-score.js';
-import { StandingLab } from '../standing-lab.js';
-import type { KeptCases } from './kept-cases.js';
+import { drainQueue, isSlowFault } from '../run-score.js';
+import { ReusableLab } from '../standing-lab.js';
+import type { StoredCases } from './kept-cases.js';
 import type { VariationOutcome } from './outcome.js';
 import type { VariationCase, VariationPlan } from './plan.js';
 import { runCase } from './run-case.js';
@@ -9,17 +9,17 @@ import { runCase } from './run-case.js';
 interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
   /** The number of labs that run at once. */
   readonly jobs: number;
-  readonly kept: KeptCases | undefined;
+  readonly kept: StoredCases | undefined;
   readonly signal: AbortSignal;
   done(outcome: VariationOutcome): void;
 }
 
 /** Runs the cases of `score --variations`. Each worker reuses one lab with its own random names. Slow faults come last. */
 export async function runCases(cases: readonly VariationCase[], { nodeKind, seed, jobs, kept, signal, done }: RunOptions): Promise<void> {
-  const queue = sortBy(cases, [({ fault }) => fault !== undefined && waits(fault)]);
+  const queue = sortBy(cases, [({ fault }) => fault !== undefined && isSlowFault(fault)]);
   async function worker(index: number): Promise<void> {
-    await using reusableLab = new StandingLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
-    await work(queue, signal, async (variationCase) => done(await runCase(reusableLab, variationCase, kept)));
+    await using reusableLab = new ReusableLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
+    await drainQueue(queue, signal, async (variationCase) => done(await runCase(reusableLab, variationCase, kept)));
   }
   await Promise.all(range(jobs).map(worker));
 }

@@ -1,8 +1,8 @@
-import { BEFORE_ENTRY, OF_REQUEST_SIZE } from '../fault-families.js';
+import { ENTRY_PROXY_FAULTS, REQUEST_SIZE_FAULTS } from '../fault-families.js';
 import { entryResponds } from '../proofs/responses.js';
 import { servesWithoutOwnBalancer } from '../proofs/upstreams.js';
 import { APACHE_EXAMPLE, apache } from '../proxies/apache.js';
-import { behind } from '../proxies/behind-balancer.js';
+import { behindBalancer } from '../proxies/behind-balancer.js';
 import { CADDY_EXAMPLE, caddy } from '../proxies/caddy.js';
 import { haproxy } from '../proxies/haproxy.js';
 import { NGINX_EXAMPLE, nginx } from '../proxies/nginx.js';
@@ -18,7 +18,7 @@ import type { VariationGroup } from '../variation.js';
 export const balancers: VariationGroup = {
   title: 'Real balancers',
   variations: [
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-defaults',
       title: 'nginx with an upstream, `proxy_pass` and nothing else; no route declares streaming',
       source: NGINX_EXAMPLE,
@@ -26,10 +26,10 @@ export const balancers: VariationGroup = {
       entry: ({ url }) => ({ url }),
       says: 'balancer-buffers-streams',
       sameAs: ['balancer-buffers-streams'],
-      masks: OF_REQUEST_SIZE,
+      masks: REQUEST_SIZE_FAULTS,
       proof: entryResponds({ path: '/', status: 200, has: 'server: nginx' }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-keepalive',
       title: 'nginx keeps connections to the nodes open and chooses the least busy node',
       ranges: { connections: [2, 32] },
@@ -40,38 +40,38 @@ export const balancers: VariationGroup = {
         }),
       proof: entryResponds({ path: '/', status: 200, has: 'server: nginx' }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-gzip',
       title: 'nginx compresses JSON',
       config: () => nginx({ server: 'gzip on; gzip_types application/json; gzip_proxied any; gzip_vary on;' }),
       proof: entryResponds({ path: '/', headers: { 'accept-encoding': 'gzip' }, status: 200, has: 'content-encoding: gzip' }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-tls',
       title: "nginx terminates TLS with a certificate of the company's CA and offers HTTP/2",
       ranges: { daysLeft: [20, 80] },
       config: nginxWithTls,
       entry: (usual, site) => ({ ...usual, url: usual.url.replace('http:', 'https:'), tls: { ca: authorityFile(site) } }),
-      excludes: BEFORE_ENTRY,
+      excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, has: 'x-scheme: https' }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-subpath',
       title: 'AISBF is mounted below `/llm` of a larger site',
       config: () => nginx({ locations: 'location /llm/ { proxy_pass http://aisbf/; } location / { return 404; }' }),
       entry: (usual) => ({ ...usual, url: `${usual.url}/llm` }),
-      excludes: BEFORE_ENTRY,
+      excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/../api/v1/models', status: 404 }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-virtual-host',
       title: 'nginx serves one host name, which the cluster file declares',
       config: () => nginx({ server: 'if ($host != ai.example) { return 404; }' }),
       entry: (usual) => ({ ...usual, host: 'ai.example' }),
-      excludes: BEFORE_ENTRY,
+      excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', headers: { host: 'other.example' }, status: 404 }),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-error-pages',
       title: "nginx replaces the nodes' 401, 403 and 404 with a page of the same status",
       config: () =>
@@ -80,7 +80,7 @@ export const balancers: VariationGroup = {
         }),
       proof: entryResponds({ path: '/health', withoutToken: true, status: 401, has: 'Sorry' }),
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'haproxy-health-checks',
       title: 'HAProxy checks `GET /` of each node and retries on another node',
       ranges: { intervalMs: [1000, 5000] },
@@ -91,13 +91,13 @@ export const balancers: VariationGroup = {
         }),
       proof: servesWithoutOwnBalancer,
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'haproxy-tcp',
       title: 'HAProxy balances connections, not requests, as a network load balancer does',
       config: () => haproxy({ mode: 'tcp' }),
       proof: servesWithoutOwnBalancer,
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'haproxy-queue',
       title: 'HAProxy queues requests beyond a few for each node, and closes each connection after its response',
       ranges: { atOnce: [4, 16] },
@@ -105,34 +105,34 @@ export const balancers: VariationGroup = {
         haproxy({ frontend: ['option httpclose'], backend: ['timeout queue 60s'], parameters: () => `maxconn ${drawn('atOnce')}` }),
       proof: servesWithoutOwnBalancer,
     }),
-    behind('apache', {
+    behindBalancer('apache', {
       id: 'apache-defaults',
       title: 'Apache with `mod_proxy_balancer`',
       source: APACHE_EXAMPLE,
       config: () => apache(),
       proof: servesWithoutOwnBalancer,
     }),
-    behind('caddy', {
+    behindBalancer('caddy', {
       id: 'caddy-defaults',
       title: 'Caddy with `reverse_proxy`, which chooses nodes at random',
       source: CADDY_EXAMPLE,
       config: () => caddy(),
       proof: entryResponds({ path: '/', status: 200, has: 'server: Caddy' }),
     }),
-    behind('varnish', {
+    behindBalancer('varnish', {
       id: 'varnish-defaults',
       title: 'Varnish with its built-in rules, which cache responses to requests without a token',
       source: VARNISH_EXAMPLE,
       config: () => varnish(),
       proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
     }),
-    behind('varnish', {
+    behindBalancer('varnish', {
       id: 'varnish-pass',
       title: 'Varnish balances and caches nothing',
       config: () => varnish('return (pass);'),
       proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
     }),
-    behind('traefik', {
+    behindBalancer('traefik', {
       id: 'traefik-defaults',
       title: 'Traefik with one router and one service',
       source: TRAEFIK_EXAMPLE,

@@ -1,12 +1,12 @@
 import { keysWrittenBy } from '../../faults/observe/response-keys.js';
 import { startRedis } from '../../stores/redis.js';
 import { configureResponseCache, declareRedis } from '../changes.js';
-import { OF_CACHED_RESPONSES } from '../fault-families.js';
+import { RESPONSE_CACHE_FAULTS } from '../fault-families.js';
 import { noResponseInRedis } from '../proofs/stores.js';
 import type { VariationGroup } from '../variation.js';
 
 /** These fields apply to every variation that caches no response in the declared Redis. */
-const NOT_IN_SHARED_REDIS = { masks: OF_CACHED_RESPONSES, proof: noResponseInRedis } as const;
+const NOT_IN_SHARED_REDIS = { masks: RESPONSE_CACHE_FAULTS, proof: noResponseInRedis } as const;
 /** If the cluster file does not declare that, the diagnosis must give the warning that `says` names. */
 const UNDECLARED = { ...NOT_IN_SHARED_REDIS, says: 'no-node-uses-the-cache', sameAs: ['node-memory-cache'] } as const;
 

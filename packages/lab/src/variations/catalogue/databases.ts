@@ -1,5 +1,5 @@
 import { LOOPBACK } from 'fake-aisbf/net';
-import { accountsSeen } from '../../faults/observe/database.js';
+import { mysqlAccountsUsedBy } from '../../faults/observe/database.js';
 import { READER, WRITER } from '../../files/secrets.js';
 import { changeDatabase, declareNodes } from '../changes.js';
 import { GALERA_LIBRARY } from '../programs.js';
@@ -89,7 +89,7 @@ export const databases: VariationGroup = {
       proof: {
         text: "the general log has no statement from a node's address",
         async run({ lab }) {
-          const accounts = await accountsSeen(lab, lab.node('aisbf-1'));
+          const accounts = await mysqlAccountsUsedBy(lab, lab.node('aisbf-1'));
           return { inForce: accounts.length === 0, seen: `${accounts.length} accounts come from the first node's address` };
         },
       },

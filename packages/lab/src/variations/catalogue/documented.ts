@@ -1,11 +1,11 @@
-import { BEFORE_ENTRY } from '../fault-families.js';
+import { ENTRY_PROXY_FAULTS } from '../fault-families.js';
 import { entryResponds } from '../proofs/responses.js';
 import { servesWithoutOwnBalancer } from '../proofs/upstreams.js';
 import { APACHE_EXAMPLE, apache } from '../proxies/apache.js';
-import { behind } from '../proxies/behind-balancer.js';
+import { behindBalancer } from '../proxies/behind-balancer.js';
 import { CADDY_EXAMPLE, caddy } from '../proxies/caddy.js';
 import { HAPROXY_EXAMPLE, haproxy } from '../proxies/haproxy.js';
-import { nginx, PASS } from '../proxies/nginx.js';
+import { nginx, PROXY_PASS } from '../proxies/nginx.js';
 import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
@@ -29,10 +29,10 @@ const HAPROXY_EDGE_CONFIG = haproxy({
  * Healthy clusters whose balancer follows an example from its own documentation (`source`). The diagnosis must report nothing, except the
  * warning that `maySay` allows. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
  */
-export const documented: VariationGroup = {
+export const documentedExamples: VariationGroup = {
   title: "Further examples of the balancers' documentation",
   variations: [
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'haproxy-edge',
       title: 'HAProxy at the edge, without TLS: cache, compression, cookies, health checks, nodes at random',
       source: HAPROXY_EXAMPLE,
@@ -40,7 +40,7 @@ export const documented: VariationGroup = {
       config: () => HAPROXY_EDGE_CONFIG,
       proof: entryResponds({ path: '/', status: 200, has: 'set-cookie: node=' }),
     }),
-    behind('apache', {
+    behindBalancer('apache', {
       id: 'apache-by-traffic',
       title: 'Apache balances bytes, not requests, and gives the last node three times as many',
       source: APACHE_EXAMPLE,
@@ -51,16 +51,16 @@ export const documented: VariationGroup = {
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
     }),
-    behind('caddy', {
+    behindBalancer('caddy', {
       id: 'caddy-api-matcher',
       title: 'Caddy passes on `/api/*` with affinity by a header, and returns an empty 200 for every other path',
       source: CADDY_EXAMPLE,
       unsteady: true,
       config: () => caddy({ matcher: '/api/*', proxy: ['lb_policy header X-Session'] }),
-      excludes: BEFORE_ENTRY,
+      excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, has: 'content-length: 0' }),
     }),
-    behind('varnish', {
+    behindBalancer('varnish', {
       id: 'varnish-probes',
       title: 'Varnish probes `/` of each node',
       source: VARNISH_EXAMPLE,
@@ -68,23 +68,23 @@ export const documented: VariationGroup = {
       config: () => varnish('', '.probe = { .url = "/"; .timeout = 1s; .interval = 5s; .window = 5; .threshold = 3; }'),
       proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
     }),
-    behind('traefik', {
+    behindBalancer('traefik', {
       id: 'traefik-health-checks',
       title: "Traefik checks `/` of each node and does not pass the client's `Host` on",
       source: TRAEFIK_EXAMPLE,
       config: () => traefik({ loadBalancer: { passHostHeader: false, healthCheck: { path: '/', interval: '10s', timeout: '3s' } } }),
       proof: servesWithoutOwnBalancer,
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'nginx-auth-request',
       title: 'nginx checks each token by a subrequest, and rejects all that it does not know',
       source: 'https://nginx.org/en/docs/http/ngx_http_auth_request_module.html',
       config: ({ lab }) => {
         const knownTokens = [lab.internals.secrets.own, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
         const auth = `location = /auth { internal; if ($http_authorization !~ "^Bearer (${knownTokens})$") { return 401; } return 204; }`;
-        return nginx({ locations: `location / { auth_request /auth; ${PASS} } ${auth}` });
+        return nginx({ locations: `location / { auth_request /auth; ${PROXY_PASS} } ${auth}` });
       },
-      excludes: BEFORE_ENTRY,
+      excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', withoutToken: true, status: 401 }),
     }),
   ],

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
 import { createConnection } from 'mysql2/promise';
 import { LOCKED_TO_HOSTGROUP, startProxysqlStandIn } from '../../net/proxysql-stand-in.js';
-import { declare } from '../changes.js';
+import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 
 /**
@@ -17,7 +17,7 @@ export const proxysql: Variation = {
     const socket = join(site.lab.internals.warden.dir, 'proxysql.sock');
     const proxy = await startProxysqlStandIn(socket, site.lab.mysql.endpoint);
     site.onRevert(() => proxy[Symbol.dispose]());
-    declare(site, (document) => ({
+    editClusterFile(site, (document) => ({
       ...document,
       mysql: mapValues(document.mysql, (url) => `${url}?socketPath=${encodeURIComponent(socket)}`),
     }));

@@ -1,7 +1,7 @@
 import { declareNoContract, declareNodes } from '../changes.js';
-import { AT_NODE_ADDRESSES } from '../fault-families.js';
+import { NODE_ADDRESS_FAULTS } from '../fault-families.js';
 import { entryResponds, nodesRespond } from '../proofs/responses.js';
-import { behind } from '../proxies/behind-balancer.js';
+import { behindBalancer } from '../proxies/behind-balancer.js';
 import { haproxy } from '../proxies/haproxy.js';
 import { nginx } from '../proxies/nginx.js';
 import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy.js';
@@ -16,7 +16,7 @@ async function startSidecars(site: Site, config: ProxyConfig, scheme = 'http'): 
   }
 }
 
-const NGINX_SIDECAR = { needs: ['nginx'], excludes: AT_NODE_ADDRESSES } as const;
+const NGINX_SIDECAR = { needs: ['nginx'], excludes: NODE_ADDRESS_FAULTS } as const;
 const NGINX_SERVING_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
 const ERROR_PAGES = `proxy_intercept_errors on; error_page 404 500 502 503 504 /sorry;
   location = /sorry { internal; default_type text/html; return 200 '<h1>Sorry</h1>'; }`;
@@ -50,7 +50,7 @@ export const sidecars: VariationGroup = {
       id: 'sidecar-health-html',
       title: 'HAProxy on each node responds to `/health` with its own page (`monitor-uri`)',
       needs: ['haproxy'],
-      excludes: AT_NODE_ADDRESSES,
+      excludes: NODE_ADDRESS_FAULTS,
       apply: (site) => startSidecars(site, haproxy({ frontend: ['monitor-uri /health'] })),
       proof: nodesRespond({ ...OPEN_HEALTH, has: '<html>' }),
     },
@@ -73,7 +73,7 @@ export const sidecars: VariationGroup = {
       },
       proof: nodesRespond({ path: '/', status: 200, has: 'x-scheme: https' }),
     },
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'balancer-health',
       title: 'the balancer responds to `/health` itself',
       config: () => haproxy({ frontend: ['monitor-uri /health'] }),

@@ -1,5 +1,5 @@
 import { range } from 'es-toolkit';
-import { mapped } from '../../faults/setup-edits.js';
+import { mapRecordValues } from '../../faults/setup-edits.js';
 import { changeDatabase, configureNodes } from '../changes.js';
 import { sendAsApplication } from '../proofs/application.js';
 import { nodesRespond } from '../proofs/responses.js';
@@ -18,7 +18,7 @@ const sampleModel = (index: number) => ({
 const addModels = (site: Site, count: number): Promise<void> =>
   configureNodes(site, (setup) => ({
     ...setup,
-    providers: mapped(setup.providers, (provider) =>
+    providers: mapRecordValues(setup.providers, (provider) =>
       provider.id === 'beta' ? { ...provider, models: [...provider.models, ...range(count).map(sampleModel)] } : provider,
     ),
   }));

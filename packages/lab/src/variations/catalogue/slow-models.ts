@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../lab.js';
 import { identityOf } from '../../spec/spec.js';
-import { declare } from '../changes.js';
+import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from '../proofs/application.js';
 import type { Site, Variation, VariationGroup, VariationProof } from '../variation.js';
 
@@ -15,7 +15,7 @@ async function slowDown(site: Site, provider: string, routeId: string, ms: numbe
   const name = lab.spec.routes.find(({ id }) => id === routeId)?.name;
   await lab.upstreams.behave(provider, { kind: 'slow', ms });
   onRevert(() => lab.upstreams.behave(provider, { kind: 'answer' }));
-  declare(site, (document) => ({
+  editClusterFile(site, (document) => ({
     ...document,
     routes: document.routes.map((route) =>
       route.id === name ? { ...route, expect: { ...route.expect, maxLatencyMs: Number.POSITIVE_INFINITY } } : route,
@@ -69,7 +69,7 @@ const blocksItsNode: VariationProof = {
 function callBetaOnlyDirectly(site: Site): void {
   const nameOf = (routeId: string) => site.lab.spec.routes.find(({ id }) => id === routeId)?.name;
   const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
-  declare(site, (document) => ({
+  editClusterFile(site, (document) => ({
     ...document,
     routes: document.routes
       .filter(({ id }) => !rotationsOverBeta.includes(id))

@@ -1,4 +1,4 @@
-import { chatOn } from '../../faults/observe/chat.js';
+import { sendUniqueChat } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 import type { Wire } from '../../net/wire.js';
@@ -84,7 +84,7 @@ export const surroundings: VariationGroup = {
           site,
           site.lab.nodes.map(({ egress }) => egress.wire(providerOf(site.lab.spec, 'alpha').host)),
         ),
-      proof: alwaysTakesDelay('a chat over it', (lab) => chatOn(lab, lab.balancer)),
+      proof: alwaysTakesDelay('a chat over it', (lab) => sendUniqueChat(lab, lab.balancer)),
     },
   ],
 };

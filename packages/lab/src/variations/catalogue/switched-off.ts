@@ -1,4 +1,4 @@
-import { mapped } from '../../faults/setup-edits.js';
+import { mapRecordValues } from '../../faults/setup-edits.js';
 import { providerJson } from '../../files/build-setup.js';
 import type { NodeSetup } from '../../files/node-files.js';
 import { providerOf } from '../../spec/spec.js';
@@ -15,7 +15,7 @@ function withProvider(setup: NodeSetup, id: string, weight: number | undefined, 
   return {
     ...setup,
     providers: { ...setup.providers, [id]: providerJson(provider) },
-    rotations: mapped(setup.rotations, (rotation) =>
+    rotations: mapRecordValues(setup.rotations, (rotation) =>
       rotation.model_name === ROTATION ? { ...rotation, providers: [...rotation.providers, ...members] } : rotation,
     ),
   };

@@ -1,11 +1,11 @@
-import { declare, declareNodes } from '../changes.js';
+import { declareNodes, editClusterFile } from '../changes.js';
 import { entryResponds } from '../proofs/responses.js';
-import { oneGetsAll, oneGetsNone, upstreamsGet } from '../proofs/upstreams.js';
+import { oneNodeGetsAllRequests, oneNodeGetsNoRequests, upstreamsGet } from '../proofs/upstreams.js';
 import { APACHE_EXAMPLE, apache } from '../proxies/apache.js';
-import { behind } from '../proxies/behind-balancer.js';
+import { behindBalancer } from '../proxies/behind-balancer.js';
 import { caddy } from '../proxies/caddy.js';
 import { HAPROXY_EXAMPLE, haproxy } from '../proxies/haproxy.js';
-import { NGINX_EXAMPLE, nginx, PASS } from '../proxies/nginx.js';
+import { NGINX_EXAMPLE, nginx, PROXY_PASS } from '../proxies/nginx.js';
 import type { Upstream } from '../proxies/start-proxy.js';
 import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import type { Site, VariationGroup } from '../variation.js';
@@ -27,37 +27,37 @@ const declareStandby = (site: Site): void => declareNodes(site, (node) => ({ sta
 export const traffic: VariationGroup = {
   title: 'Not every node gets traffic',
   variations: [
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
       config: () => nginx({ parameters: forLastUpstream('backup') }),
       says: MISSES_NODE,
       sameAs: [MISSES_NODE],
-      proof: oneGetsNone,
+      proof: oneNodeGetsNoRequests,
     }),
-    behind('apache', {
+    behindBalancer('apache', {
       id: 'declared-standby',
       title: 'the last node is a hot standby, declared with `standby: true`',
       source: APACHE_EXAMPLE,
       config: () => apache({ parameters: forLastUpstream('status=+H') }),
       apply: declareStandby,
-      proof: oneGetsNone,
+      proof: oneNodeGetsNoRequests,
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'blue-green',
       title: 'only the last node is live; the others have weight 0 and are declared as standby',
       config: () => haproxy({ parameters: forLastUpstream('', 'weight 0') }),
       apply: (site) => declareNodes(site, (node) => ({ standby: node !== site.lab.nodes.at(-1) })),
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('caddy', {
+    behindBalancer('caddy', {
       id: 'active-passive',
       title: 'the first node that is available gets every request',
       config: () => caddy({ proxy: ['lb_policy first', 'fail_duration 10s'] }),
       sameAs: [MISSES_NODE],
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'canary',
       title: 'the last node gets one request in `oneIn`',
       ranges: { oneIn: [100, 400] },
@@ -65,9 +65,9 @@ export const traffic: VariationGroup = {
         nginx({ parameters: forLastUpstream('weight=1', `weight=${Math.round(drawn('oneIn') / (lab.nodes.length - 1))}`) }),
       maySay: MISSES_NODE,
       sameAs: [MISSES_NODE],
-      proof: oneGetsNone,
+      proof: oneNodeGetsNoRequests,
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'weighted-nodes',
       title: 'the last node is a larger machine and has a higher weight',
       unsteady: true,
@@ -75,35 +75,35 @@ export const traffic: VariationGroup = {
       config: ({ drawn }) => haproxy({ parameters: forLastUpstream(`weight ${drawn('weight')}`) }),
       proof: upstreamsGet('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'ip-hash',
       title: 'each client address always gets the same node',
       source: NGINX_EXAMPLE,
       config: () => nginx({ upstream: 'ip_hash;' }),
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'forwarded-ip-hash',
       title: '`ip_hash` behind a CDN: the address comes from `X-Forwarded-For`',
       unsteady: true,
       config: () => nginx({ upstream: 'ip_hash;', server: 'set_real_ip_from 127.0.0.0/8; real_ip_header X-Forwarded-For;' }),
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'token-hash',
       title: 'each token always gets the same node',
       config: () => nginx({ upstream: 'hash "client $http_authorization" consistent;' }),
       sameAs: [MISSES_NODE],
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'haproxy-sticky-cookie',
       title: 'HAProxy binds a client to a node with a cookie',
       source: HAPROXY_EXAMPLE,
       config: () => haproxy({ backend: ['cookie SERVERID insert indirect nocache'], parameters: ({ name }) => `cookie ${name}` }),
       proof: entryResponds({ path: '/', status: 200, has: 'SERVERID=' }),
     }),
-    behind('apache', {
+    behindBalancer('apache', {
       id: 'apache-sticky-cookie',
       title: 'Apache binds a client to a node with a cookie',
       config: () =>
@@ -113,7 +113,7 @@ export const traffic: VariationGroup = {
         }),
       proof: entryResponds({ path: '/', status: 200, has: 'ROUTEID=' }),
     }),
-    behind('traefik', {
+    behindBalancer('traefik', {
       id: 'traefik-sticky-cookie',
       title: 'Traefik binds a client to a node with a cookie',
       source: TRAEFIK_EXAMPLE,
@@ -125,27 +125,30 @@ export const traffic: VariationGroup = {
       title: 'a fourth node serves, which the cluster file does not name yet',
       ownLab: { nodes: 4 },
       apply: (site) =>
-        declare(site, (document) => ({ ...document, nodes: document.nodes.filter(({ id }) => id !== site.lab.nodes.at(-1)?.spec.name) })),
+        editClusterFile(site, (document) => ({
+          ...document,
+          nodes: document.nodes.filter(({ id }) => id !== site.lab.nodes.at(-1)?.spec.name),
+        })),
       says: 'balancer-uses-unknown-upstream',
       proof: upstreamsGet(
         'some go to a node that is not declared',
         (counts, lab) => counts.length > lab.internals.cluster.current().nodes.length,
       ),
     },
-    behind('haproxy', {
+    behindBalancer('haproxy', {
       id: 'pages-from-one-node',
       title: 'only `/api/` is balanced; the first node serves the dashboard and all other paths',
       config: ({ lab }) => haproxy({ backend: [`use-server ${lab.node('aisbf-1').spec.name} unless { path_beg /api/ }`] }),
-      proof: oneGetsAll,
+      proof: oneNodeGetsAllRequests,
     }),
-    behind('nginx', {
+    behindBalancer('nginx', {
       id: 'cache-per-token',
       title: 'nginx caches responses to `GET` for each token separately',
       config: () =>
         nginx({
           http: 'proxy_cache_path cache keys_zone=pages:1m;',
           server: 'proxy_cache_key $request_uri$http_authorization; proxy_cache_valid 200 1m; add_header x-cache $upstream_cache_status;',
-          locations: `location / { proxy_buffering on; proxy_cache pages; ${PASS} } location ~ completions$ { ${PASS} }`,
+          locations: `location / { proxy_buffering on; proxy_cache pages; ${PROXY_PASS} } location ~ completions$ { ${PROXY_PASS} }`,
         }),
       proof: entryResponds({ path: '/', status: 200, has: 'x-cache' }),
     }),

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { inShort } from '../../faults/observe/chat.js';
+import { summarizeReply } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
 import { omitUndefined } from '../../omit-undefined.js';
-import { type Reply, type Send, send } from '../../send.js';
+import { type Reply, type SendOptions, send } from '../../send.js';
 import { identityOf } from '../../spec/spec.js';
 
 export const CHAT_PATH = '/api/v1/chat/completions';
@@ -19,7 +19,7 @@ export interface Address {
 export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().entry;
 
 /** Sends a request as an application would, with the User-Agent of OpenAI's client library. */
-export async function sendAsApplication({ url, host, tls }: Address, path: string, options: Send = {}): Promise<Reply> {
+export async function sendAsApplication({ url, host, tls }: Address, path: string, options: SendOptions = {}): Promise<Reply> {
   const headers = { 'user-agent': 'OpenAI/Python 1.51.0', ...omitUndefined({ host }), ...options.headers };
   return send(`${url}${path}`, { ...options, headers, ...(tls === undefined ? {} : { ca: await readFile(tls.ca, 'utf8') }) });
 }
@@ -35,7 +35,7 @@ export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
     const path = caller.username === undefined ? CHAT_PATH : `/api/u/${caller.username}/chat/completions`;
     const request = { token: lab.token(caller.id), json: newChat(model.replace(':', '/')) };
     const reply = await sendAsApplication(entryOf(lab), path, request);
-    if (reply.status !== 200 || !reply.text.includes('"choices"')) failing.push(`${id} gets ${inShort(reply)}`);
+    if (reply.status !== 200 || !reply.text.includes('"choices"')) failing.push(`${id} gets ${summarizeReply(reply)}`);
   }
   return failing;
 }

@@ -1,6 +1,6 @@
-import { inShort } from '../../faults/observe/chat.js';
+import { summarizeReply } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
-import type { Reply, Send } from '../../send.js';
+import type { Reply, SendOptions } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from './application.js';
 
@@ -27,7 +27,7 @@ function responseProof(where: string, addressesOf: (lab: Lab) => readonly Addres
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
       return {
         inForce: replies.every((reply) => reply.status === status && headersAndBody(reply).includes(has)),
-        seen: replies.map(inShort).join('; '),
+        seen: replies.map(summarizeReply).join('; '),
       };
     },
   };
@@ -56,7 +56,7 @@ export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stre
  * Returns a proof that requests beyond the variation's `limit` get `status`. They are sent concurrently, so that even a slow machine
  * exceeds a rate limit.
  */
-export function rejectsBeyondLimit(status: number, requestName: string, path: string, request: Send = {}): VariationProof {
+export function rejectsBeyondLimit(status: number, requestName: string, path: string, request: SendOptions = {}): VariationProof {
   return {
     text: `${requestName} beyond the limit get ${status}`,
     async run({ lab, drawn }) {

@@ -1,4 +1,4 @@
-import { inWords, keysWrittenBy } from '../../faults/observe/response-keys.js';
+import { formatKeyList, keysWrittenBy } from '../../faults/observe/response-keys.js';
 import type { VariationProof } from '../variation.js';
 
 /** Returns a proof (a check that a variation is active) that an SQL condition is true in the lab's database. */
@@ -24,6 +24,6 @@ export const noResponseInRedis: VariationProof = {
   text: 'MONITOR of the declared Redis shows no response written for a chat',
   async run({ lab }) {
     const keys = (await Promise.all(lab.nodes.map((node) => keysWrittenBy(lab, node)))).flat();
-    return { inForce: keys.length === 0, seen: `the nodes write ${inWords(keys)}` };
+    return { inForce: keys.length === 0, seen: `the nodes write ${formatKeyList(keys)}` };
   },
 };

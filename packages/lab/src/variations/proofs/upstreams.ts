@@ -27,8 +27,8 @@ export function upstreamsGet(text: string, holds: (counts: readonly number[], la
   };
 }
 
-export const oneGetsAll = upstreamsGet('one node gets all', (counts) => counts.length === 1);
-export const oneGetsNone = upstreamsGet('one node gets none', (counts, { nodes }) => counts.length === nodes.length - 1);
+export const oneNodeGetsAllRequests = upstreamsGet('one node gets all', (counts) => counts.length === 1);
+export const oneNodeGetsNoRequests = upstreamsGet('one node gets none', (counts, { nodes }) => counts.length === nodes.length - 1);
 
 /** Proves that a real balancer is the entry, by emptying the lab's own. It is for balancers that add no recognisable header. */
 export const servesWithoutOwnBalancer: VariationProof = {

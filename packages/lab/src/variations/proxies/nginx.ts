@@ -19,7 +19,7 @@ export interface NginxOptions {
   readonly untuned?: true;
 }
 
-export const PASS = 'proxy_pass http://aisbf;';
+export const PROXY_PASS = 'proxy_pass http://aisbf;';
 
 const TEMP_PATH_KINDS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
 const TUNING = `client_max_body_size 20m; proxy_http_version 1.1; proxy_buffering off; proxy_read_timeout 300s;
@@ -48,7 +48,7 @@ http {
     listen ${listen} ${options.listen ?? ''};
     ${options.untuned ? '' : TUNING}
     ${options.server ?? ''}
-    ${options.locations ?? `location / { ${PASS} }`}
+    ${options.locations ?? `location / { ${PROXY_PASS} }`}
   }
 }`,
 });

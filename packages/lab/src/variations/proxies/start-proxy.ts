@@ -15,7 +15,7 @@ export interface Upstream {
 }
 
 /** The addresses and paths of one proxy instance, from which its configuration is generated. */
-export interface Placement {
+export interface ProxyInstance {
   /** `host:port`, always on loopback. */
   readonly listen: string;
   readonly folder: string;
@@ -32,10 +32,10 @@ export interface ProxyConfig {
   /** Whether the proxy's response header identifies the upstream by name or by address. Undefined if it adds no such header. */
   readonly names?: 'name' | 'address' | undefined;
   /** Returns the content of the configuration file. */
-  text(instance: Placement): string;
-  args(instance: Placement): readonly string[];
+  text(instance: ProxyInstance): string;
+  args(instance: ProxyInstance): readonly string[];
   /** Returns whether the proxy can serve. By default it is ready as soon as it listens. */
-  isReady?(instance: Placement): Promise<boolean>;
+  isReady?(instance: ProxyInstance): Promise<boolean>;
 }
 
 export const upstreamAt = (name: string, port: number, isLast = true): Upstream => ({ name, port, address: `${LOOPBACK}:${port}`, isLast });

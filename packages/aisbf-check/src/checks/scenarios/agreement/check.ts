@@ -9,17 +9,17 @@ import { fail, notEvaluated, undeclared, unknown } from '../../core/results.js';
 import { shared } from '../../core/shared.js';
 import { withoutResponse } from '../../core/without-response.js';
 import { sqlRequest } from '../../probes/sql.js';
-import { comparisonOf, judgeAgainst, judgeAgree, type NodeValue, type Own } from './compare.js';
+import { comparisonOf, judgeAgainst, judgeAgree, type NodeItemValue, type NodeValue } from './compare.js';
 import type { AgreementItem } from './items.js';
 import type { AgreementKind } from './kind.js';
-import { rowsLike } from './rows.js';
+import { alignWithRows } from './rows.js';
 import { type ItemOnNode, itemValue } from './value.js';
 
 /** Compares a node's value with the rows that the item's SQL statement returns. */
 function* judgeRows(
   ctx: CheckContext,
   { item: { sql, id }, params = [] }: AgreementItem,
-  nodeValue: Own,
+  nodeValue: NodeItemValue,
 ): Judging<TestResult<AgreementKind>> {
   if (ctx.cluster.mysql === undefined || sql === undefined)
     return undeclared('mysql', `${id} is compared with rows, and no MySQL is declared`);
@@ -29,7 +29,7 @@ function* judgeRows(
   if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query has no rows to compare with', [request.key], { item: id, because: 'foreign-answer' });
-  const { value, rows } = rowsLike(nodeValue.value, outcome.answer.rows);
+  const { value, rows } = alignWithRows(nodeValue.value, outcome.answer.rows);
   return judgeAgainst({ ...nodeValue, value, evidence: [...nodeValue.evidence, request.key] }, rows, 'its rows in the database');
 }
 
@@ -69,7 +69,7 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
     const { item } = subject;
     const read = yield* attempt(valueOn(ctx, { node, subject }));
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
-    const nodeValue: Own = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
+    const nodeValue: NodeItemValue = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
     if (nodeValue.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
     if (item.expect === 'equal') return judgeAgainst(nodeValue, toJson(item.value), 'declared');

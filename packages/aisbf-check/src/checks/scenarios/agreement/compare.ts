@@ -88,13 +88,13 @@ export function compareValues(
 }
 
 /** One node's value of one item. */
-export interface Own extends Reading<Json> {
+export interface NodeItemValue extends Reading<Json> {
   readonly item: string;
   readonly node: string;
 }
 
 /** Passes if a node has the same value as the majority of the nodes. */
-export function judgeAgree({ item, node, value, evidence }: Own, comparison: Comparison): TestResult<AgreementKind> {
+export function judgeAgree({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
   const { asked: sent, answered, groups } = comparison;
   if (answered > 1 && comparison.processes === 1) {
     const reason = `all nodes that respond are one process, so ${node} has no other node to compare ${item} with`;
@@ -126,7 +126,7 @@ export function judgeAgree({ item, node, value, evidence }: Own, comparison: Com
 }
 
 /** Passes if a node has the expected value. `source` says in the reason where that value comes from, such as "declared". */
-export function judgeAgainst({ item, node, value, evidence }: Own, declared: Json, source: string): TestResult<AgreementKind> {
+export function judgeAgainst({ item, node, value, evidence }: NodeItemValue, declared: Json, source: string): TestResult<AgreementKind> {
   if (stringify(value) === stringify(declared)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
   const diff = structuralDiff(declared, value);
   const data = { item, value: truncated(value), declared: truncated(declared), diff };

@@ -18,7 +18,7 @@ const normalizeAndSort = (values: readonly Json[]): Json =>
  * Converts a JSON value and SQL rows to the same shape, so that they can be compared. A list of scalars corresponds to a single column, and
  * a scalar to the single column of a single row. The order of rows is ignored.
  */
-export function rowsLike(value: Json, rows: readonly Row[]): { readonly value: Json; readonly rows: Json } {
+export function alignWithRows(value: Json, rows: readonly Row[]): { readonly value: Json; readonly rows: Json } {
   const isSingleColumn = rows.every((row) => Object.keys(row).length === 1);
   const column = rows.map((row) => Object.values(row)[0] ?? null);
   if (!isJsonList(value)) {

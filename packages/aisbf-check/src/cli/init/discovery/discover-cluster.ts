@@ -4,25 +4,25 @@ import type { Io } from '../../process/io.js';
 import { isHttps, type TlsAnswer, type UserAnswer } from '../answers.js';
 import { draftCluster } from '../draft-cluster.js';
 import { findTrust, type Handshake, handshakeWith } from '../trust.js';
-import { type Get, withGet } from './http-get.js';
-import type { BalancerSight, NodeSight, RedisSight, TokenSight, UserSight } from './observations.js';
-import { lookAtBalancer, lookAtNode } from './public-endpoints.js';
-import { keysIn } from './redis.js';
-import { lookAtListings, lookAtToken, lookAtUserToken } from './tokens.js';
+import { type HttpGet, withGet } from './http-get.js';
+import type { BalancerResponse, DiscoveredNode, RedisScan, TokenResult, UserListing } from './observations.js';
+import { discoverNode, sampleBalancer } from './public-endpoints.js';
+import { scanRedisKeys } from './redis.js';
+import { readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
 
 /** All requests that `init` sends to learn about a cluster. A method that takes an environment variable needs it to be set. */
-export interface Look {
+export interface ClusterDiscovery {
   /** The TLS settings that `nodes` and `balancer` have found so far, by address. */
   readonly tls: Readonly<Record<string, TlsAnswer>>;
-  nodes(urls: readonly string[]): Promise<readonly NodeSight[]>;
-  balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerSight[]>;
+  nodes(urls: readonly string[]): Promise<readonly DiscoveredNode[]>;
+  balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerResponse[]>;
   /** Tries a global token on each node, and returns the models that the node lists. */
-  globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenSight[]>;
+  globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
-  userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenSight[]>;
+  userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Reads a user's routes from one node, which then freezes that user's configuration. It needs a dedicated test user, or consent. */
-  listings(user: UserAnswer, url: string): Promise<UserSight>;
-  redisKeys(variable: string): Promise<RedisSight>;
+  listings(user: UserAnswer, url: string): Promise<UserListing>;
+  redisKeys(variable: string): Promise<RedisScan>;
 }
 
 const withNumberedIds = (urls: readonly string[]) => urls.map((url, index) => ({ id: `n${index + 1}`, url }));
@@ -34,7 +34,7 @@ async function addressesOf(url: string): Promise<readonly string[]> {
   return addresses.map((address) => (address.includes(':') ? `[${address}]:${effectivePort}` : `${address}:${effectivePort}`));
 }
 
-export interface LookOptions {
+export interface DiscoveryOptions {
   /** The path of the cluster file that will be written. */
   readonly file: string;
   /** The proxy as that file will declare it. */
@@ -46,7 +46,7 @@ export interface LookOptions {
 type Draft = Parameters<typeof draftCluster>[0];
 
 /** Creates the discovery for a real cluster. Tokens and URLs are read from `env`. */
-export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: LookOptions): Look {
+export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: DiscoveryOptions): ClusterDiscovery {
   const tls: Record<string, TlsAnswer> = {};
   const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
   /** Finds the TLS settings for all later requests to an address. Returns why its certificate is not accepted, if it is not. */
@@ -60,7 +60,7 @@ export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFil
   const onEachNode = async <T>(
     urls: readonly string[],
     extraAnswers: Omit<Draft, 'nodes'>,
-    probeNode: (get: Get, id: string, url: string) => Promise<T>,
+    probeNode: (get: HttpGet, id: string, url: string) => Promise<T>,
   ): Promise<readonly T[]> => {
     if (urls.length === 0) return [];
     const nodes = withNumberedIds(urls);
@@ -70,20 +70,21 @@ export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFil
     tls,
     nodes: async (urls) => {
       const problems = await Promise.all(urls.map(establishTrust));
-      const discovered = await onEachNode(urls, {}, async (get, id, url) => lookAtNode(get, id, url, await addressesOf(url)));
+      const discovered = await onEachNode(urls, {}, async (get, id, url) => discoverNode(get, id, url, await addressesOf(url)));
       return discovered.map((node, index) => (problems[index] === undefined ? node : { ...node, problem: problems[index] }));
     },
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
-      return withGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => lookAtBalancer(get, nodes.length));
+      return withGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => sampleBalancer(get, nodes.length));
     },
-    globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, lookAtToken),
-    userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => lookAtUserToken(get, id, url, user)),
+    globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),
+    userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),
     listings: async (user, url) => {
-      const [listing] = await onEachNode([url], { user }, (get, id) => lookAtListings(get, id, user));
+      const [listing] = await onEachNode([url], { user }, (get, id) => readUserListing(get, id, user));
       return listing ?? { problem: 'it was not sent', routes: [] };
     },
-    redisKeys: (variable) => keysIn(draftCluster({ nodes: withNumberedIds(['http://node.invalid']), redis: { url: variable } }, env, file)),
+    redisKeys: (variable) =>
+      scanRedisKeys(draftCluster({ nodes: withNumberedIds(['http://node.invalid']), redis: { url: variable } }, env, file)),
   };
 }

@@ -10,12 +10,12 @@ import { Trace } from '../../../probe/transports/trace.js';
 import { Redactor } from '../../../record/redact.js';
 
 /** A response with its secrets redacted, or the reason why there is none. */
-export type Got =
+export type GetResult =
   | { readonly ok: true; readonly answer: ResponseView; readonly headers: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly why: string };
 
 /** Sends one GET request on a new connection. */
-export type Get = (to: Destination, path: string, bearer?: Bearer) => Promise<Got>;
+export type HttpGet = (to: Destination, path: string, bearer?: Bearer) => Promise<GetResult>;
 
 /** These messages are clearer than those of the HTTP library. For other errors, such as TLS, the library's message is used. */
 const ERROR_MESSAGES: Readonly<Partial<Record<ErrorClass, string>>> = {
@@ -38,13 +38,13 @@ function tryParseJson(text: string): unknown {
 }
 
 /** Calls `use` with a GET function for the cluster, and closes its connections afterwards. As in a run, time limits apply and redirects are not followed. */
-export async function withGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: Get) => Promise<T>): Promise<T> {
+export async function withGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: HttpGet) => Promise<T>): Promise<T> {
   // With a derived signal, the listeners do not pile up on the caller's signal.
   const derivedSignal = AbortSignal.any([signal]);
   const redactor = new Redactor(secretsOf(cluster));
   const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, derivedSignal);
   const trace = new Trace();
-  const get: Get = async (to, path, bearer = { kind: 'none' }) => {
+  const get: HttpGet = async (to, path, bearer = { kind: 'none' }) => {
     const request: HttpRequest = { kind: 'http', key: path, effect: 'read', factors: {}, to, bearer, method: 'GET', path, fresh: true };
     const { outcome } = await probe.send(request, trace.next());
     if (outcome.kind === 'unanswered') return { ok: false, why: ERROR_MESSAGES[outcome.class] ?? redactor.text(outcome.message) };

@@ -1,5 +1,5 @@
 /** The facts that `init` learns about a node without a token. */
-export interface NodeSight {
+export interface DiscoveredNode {
   readonly url: string;
   /** The reason why the address is not a working AISBF node. Undefined if it is one. */
   readonly problem?: string;
@@ -15,7 +15,7 @@ export interface NodeSight {
 }
 
 /** One response that `init` received through the load balancer. */
-export interface BalancerSight {
+export interface BalancerResponse {
   /** The reason why the request failed. */
   readonly problem?: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export interface BalancerSight {
 }
 
 /** The result of trying a token on one node. */
-export interface TokenSight {
+export interface TokenResult {
   readonly url: string;
   readonly accepted: boolean;
   /** The reason why the token was not accepted. */
@@ -36,7 +36,7 @@ export interface TokenSight {
 }
 
 /** A user's own routes and role, as one node lists them. */
-export interface UserSight {
+export interface UserListing {
   readonly problem?: string;
   readonly routes: readonly string[];
   /** The rotations and autoselects without members among all that the user sees, as models. */
@@ -45,7 +45,7 @@ export interface UserSight {
 }
 
 /** The key names that a bounded scan of Redis found. */
-export interface RedisSight {
+export interface RedisScan {
   readonly problem?: string;
   readonly keys: readonly string[];
   /** True if the scan stopped before it had seen all keys. */

@@ -1,13 +1,13 @@
 import { performance } from 'node:perf_hooks';
-import { requestsToMeetAll } from '../../../checks/scenarios/balancer-roots.js';
+import { requestsToReachAllNodes } from '../../../checks/scenarios/balancer-roots.js';
 import { rootSchema } from '../../../contracts/schemas.js';
-import type { Get, Got } from './http-get.js';
-import type { BalancerSight, NodeSight } from './observations.js';
+import type { GetResult, HttpGet } from './http-get.js';
+import type { BalancerResponse, DiscoveredNode } from './observations.js';
 
 /** This path is public on every release. It redirects to the login page with the node's own address (docs/internals/aisbf 6, 7). */
 const REDIRECT_PATH = '/dashboard';
 
-function ownAddress(result: Got): { readonly ownAddress?: string } {
+function ownAddress(result: GetResult): { readonly ownAddress?: string } {
   const location = result.ok ? result.headers['location'] : undefined;
   return location !== undefined && URL.canParse(location) ? { ownAddress: new URL(location).host } : {};
 }
@@ -15,7 +15,7 @@ function ownAddress(result: Got): { readonly ownAddress?: string } {
 const EMPTY_LISTS = { addresses: [], providers: [], rotations: [], autoselects: [] } as const;
 
 /** Reads the public page of a node for `init`, and the redirect that shows its own address. No token is sent. */
-export async function lookAtNode(get: Get, id: string, url: string, addresses: readonly string[]): Promise<NodeSight> {
+export async function discoverNode(get: HttpGet, id: string, url: string, addresses: readonly string[]): Promise<DiscoveredNode> {
   const root = await get({ kind: 'node', id }, '/');
   if (!root.ok) return { url, headers: {}, ...EMPTY_LISTS, addresses, problem: root.why };
   const page = rootSchema.safeParse(root.answer.json);
@@ -30,7 +30,7 @@ export async function lookAtNode(get: Get, id: string, url: string, addresses: r
 }
 
 /** A 5xx response counts as a problem, because an error page of the balancer identifies no node. */
-function toBalancerResponse(result: Got): BalancerSight {
+function toBalancerResponse(result: GetResult): BalancerResponse {
   if (!result.ok) return { headers: {}, problem: result.why };
   const { status } = result.answer;
   return { headers: result.headers, ...ownAddress(result), ...(status >= 500 ? { problem: `HTTP ${status}` } : {}) };
@@ -40,11 +40,11 @@ function toBalancerResponse(result: Got): BalancerSight {
 const BATCH_SIZE = 5;
 const TIME_LIMIT_MS = 15_000;
 
-const isRedirect = (result: Got): boolean => result.ok && result.answer.status >= 300 && result.answer.status < 400;
+const isRedirect = (result: GetResult): boolean => result.ok && result.answer.status >= 300 && result.answer.status < 400;
 
 /** Sends enough requests through the balancer to reach every node, each on a new connection. */
-export async function lookAtBalancer(get: Get, nodeCount: number): Promise<readonly BalancerSight[]> {
-  const sendBatch = (path: string): Promise<readonly Got[]> =>
+export async function sampleBalancer(get: HttpGet, nodeCount: number): Promise<readonly BalancerResponse[]> {
+  const sendBatch = (path: string): Promise<readonly GetResult[]> =>
     Promise.all(Array.from({ length: BATCH_SIZE }, () => get({ kind: 'balancer' }, path)));
   const started = performance.now();
   const firstBatch = await sendBatch(REDIRECT_PATH);
@@ -52,7 +52,7 @@ export async function lookAtBalancer(get: Get, nodeCount: number): Promise<reado
   const path = firstBatch.some(isRedirect) || firstBatch.every(({ ok }) => !ok) ? REDIRECT_PATH : '/';
   const responses = path === REDIRECT_PATH ? firstBatch.map(toBalancerResponse) : [];
   if (firstBatch.every(({ ok }) => !ok)) return responses;
-  while (responses.length < requestsToMeetAll(nodeCount) && performance.now() - started < TIME_LIMIT_MS)
+  while (responses.length < requestsToReachAllNodes(nodeCount) && performance.now() - started < TIME_LIMIT_MS)
     responses.push(...(await sendBatch(path)).map(toBalancerResponse));
   return responses;
 }

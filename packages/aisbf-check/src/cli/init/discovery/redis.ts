@@ -1,12 +1,12 @@
 import type { Cluster } from '../../../cluster-file/cluster.js';
 import { RedisProbe } from '../../../probe/transports/stores/redis-probe.js';
-import type { RedisSight } from './observations.js';
+import type { RedisScan } from './observations.js';
 
 /** These patterns match the nodes' state keys and their response cache, whose names show the two prefixes. */
 const PATTERNS = ['*aisbf:provider_*', '*endpoint:*|model:*'] as const;
 
 /** Scans Redis for the names of keys that AISBF writes, up to the cluster's scan limit. It never reads a value. */
-export async function keysIn(cluster: Cluster): Promise<RedisSight> {
+export async function scanRedisKeys(cluster: Cluster): Promise<RedisScan> {
   const probe = new RedisProbe(cluster);
   try {
     const keys: string[] = [];

@@ -4,8 +4,8 @@ import { modelIdsOf } from '../../../contracts/listings.js';
 import { refusalOf } from '../../../contracts/refusals.js';
 import type { Refusal } from '../../../model/refusal.js';
 import type { UserAnswer } from '../answers.js';
-import type { Get, Got } from './http-get.js';
-import type { TokenSight, UserSight } from './observations.js';
+import type { GetResult, HttpGet } from './http-get.js';
+import type { TokenResult, UserListing } from './observations.js';
 import { readEmptyRoutes } from './routes.js';
 
 const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
@@ -17,14 +17,14 @@ const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
   'authentication-off': 'authentication is disabled on this node',
 };
 
-function failureReason(result: Got): string {
+function failureReason(result: GetResult): string {
   if (!result.ok) return result.why;
   const refusal = refusalOf(result.answer);
   return (refusal === undefined ? undefined : REFUSAL_MESSAGES[refusal]) ?? `HTTP ${result.answer.status}`;
 }
 
 /** Tries a global token on a node for `init`, and reads the models that it lists. This freezes no user's configuration. */
-export async function lookAtToken(get: Get, id: string, url: string): Promise<TokenSight> {
+export async function tryGlobalToken(get: HttpGet, id: string, url: string): Promise<TokenResult> {
   const bearer = { kind: 'identity', id: 'ops' } as const;
   const listed = await get({ kind: 'node', id }, '/v1/models', bearer);
   if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: failureReason(listed), models: [] };
@@ -36,7 +36,7 @@ export async function lookAtToken(get: Get, id: string, url: string): Promise<To
 }
 
 /** Tries a user's token on a node. The request does not read the user's configuration, so the node does not freeze it. */
-export async function lookAtUserToken(get: Get, id: string, url: string, { username }: UserAnswer): Promise<TokenSight> {
+export async function tryUserToken(get: HttpGet, id: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
   const { path, accepted: acceptedStatus } = userProbe(username);
   const result = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
   const isAccepted = result.ok && result.answer.status === acceptedStatus && refusalOf(result.answer) === undefined;
@@ -58,7 +58,7 @@ const LISTINGS = [
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
 /** Reads a user's routes from one node. It also infers the role, because only admins see global routes (docs/internals/aisbf 1.4). */
-export async function lookAtListings(get: Get, id: string, { username }: UserAnswer): Promise<UserSight> {
+export async function readUserListing(get: HttpGet, id: string, { username }: UserAnswer): Promise<UserListing> {
   const routes: string[] = [];
   const emptyRoutes: string[] = [];
   let seesGlobal = false;

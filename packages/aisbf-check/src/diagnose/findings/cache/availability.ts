@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { fact, factIf, inSeconds, listed, quantity } from '../../describe/fact-text.js';
 import { storeErrors, storeMessages } from '../../describe/store-text.js';
 import { isBlocked } from '../../facts/consequences.js';
-import { lateForStore, silentStore, untestedCache, waitingForStore } from '../../facts/look-ups.js';
+import { lateForStore, unresponsiveStoreOf, untestedCache, waitingForStore } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isAccessError, isRedisClusterError, storeSaid } from '../../facts/store-errors.js';
 import type { FindingDefinition, Wording } from '../definition.js';
@@ -55,7 +55,8 @@ export const cacheUnreachable = {
   firstCheck: "Check whether Redis runs and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'redis',
-    where: (testCase) => silentStore(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
+    where: (testCase) =>
+      unresponsiveStoreOf(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
     explains: ({ view }) => [
       ...casesOf(view, 'clock-skew').filter(({ cell }) => cell.part === 'redis'),
       ...untestedCache(view).filter(isBlocked),

@@ -7,11 +7,11 @@ import { hasNode, isUserCase, userTokenProbes } from '../../facts/case-kinds.js'
 import { isBlocked, withoutPeers } from '../../facts/consequences.js';
 import {
   failedLookUps,
-  failsLike,
+  failsOrHangs,
   isErrorOfEveryNode,
   isServerError,
   lateForStore,
-  silentStore,
+  unresponsiveStoreOf,
   usersWithoutMysql,
   waitingForStore,
 } from '../../facts/look-ups.js';
@@ -30,7 +30,7 @@ function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonl
   // A login to the dashboard looks the account up among the users first.
   const sessions = casesOf(view, 'dashboard-session');
   return [
-    ...cases.filter((testCase) => silentStore(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
+    ...cases.filter((testCase) => unresponsiveStoreOf(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
     ...(rejectsStatements ? cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)) : []),
     ...usersWithoutMysql(view),
     ...waitingForStore(view),
@@ -52,12 +52,12 @@ const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase
 
 /** True if the node was sent both kinds of token, and served none of these requests. */
 const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
-  [userTokenProbes(view, cases), cases.filter(isMadeUpTokenProbe)].every((probes) => probes.length > 0 && probes.every(failsLike));
+  [userTokenProbes(view, cases), cases.filter(isMadeUpTokenProbe)].every((probes) => probes.length > 0 && probes.every(failsOrHangs));
 
 const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
 
-const isUnserved = (testCase: JudgedCase): boolean => failsLike(testCase) || isBlocked(testCase);
+const isUnserved = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlocked(testCase);
 
 const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase[] =>
   failures.filter((testCase) => isOfCheck(testCase, 'identities'));
@@ -167,7 +167,7 @@ export const nodeCannotReachDatabase = {
     explains: (match) => [
       ...match.cases.filter(isUnserved),
       ...withoutPeers(match.view),
-      ...balancedChats(match, failsLike),
+      ...balancedChats(match, failsOrHangs),
       ...balancedReads(match),
       ...cacheReads(match),
     ],
@@ -200,7 +200,7 @@ export const noNodeReachesDatabase = {
       if (!failsEveryTokenLookUp(match)) return false;
       const lookUps = [...userTokenProbes(view, view.cells), ...view.cells.filter(isMadeUpTokenProbe)];
       const respondsFromHere = casesOf(view, 'shared-database').some(passed) && !view.cells.some(isUnreachableFromHere);
-      return respondsFromHere && lookUps.every((lookUp) => failsLike(lookUp) || isOnUnreachableNode(view, lookUp));
+      return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
     combine: true,
     suspects: () => [mysqlSuspect],

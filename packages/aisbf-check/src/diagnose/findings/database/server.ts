@@ -14,7 +14,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { fact, fromFailures, listed, quantity } from '../../describe/fact-text.js';
 import { failedLookUpsFact } from '../../describe/store-text.js';
 import { hasNode } from '../../facts/case-kinds.js';
-import { effectsOfFailedLookUps, failedLookUps, isLate, silentStore } from '../../facts/look-ups.js';
+import { effectsOfFailedLookUps, failedLookUps, isLate, unresponsiveStoreOf } from '../../facts/look-ups.js';
 import { storeSaid } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -99,7 +99,7 @@ export const databaseConnectionLimit = {
       explains: ({ cases }) =>
         cases.filter(
           (testCase) =>
-            silentStore(testCase) === 'mysql' ||
+            unresponsiveStoreOf(testCase) === 'mysql' ||
             isOfCheck(testCase, 'shared-database') ||
             hasErrorClass(testCase, 'store-connection-limit'),
         ),
@@ -124,7 +124,7 @@ export const databaseInterruptsNodes = {
     codes: ['connections-killed', 'statements-aborted', 'restarted'],
     explains: (match) => [
       ...match.cases.filter(
-        (testCase) => isNodesOwnError(testCase) || silentStore(testCase) === 'mysql' || hasCode(testCase, 'query-failed'),
+        (testCase) => isNodesOwnError(testCase) || unresponsiveStoreOf(testCase) === 'mysql' || hasCode(testCase, 'query-failed'),
       ),
       ...match.cases.filter(failsWith('usage-not-written', 'usage-lost')),
       ...blockedCases(match),

@@ -4,7 +4,7 @@ import { counted, fact, factIf, nodeNames } from '../../describe/fact-text.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { everyUserUnknown, followsDatabase, refusedUser } from '../../facts/other-database.js';
+import { everyUserUnknown, isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
 import { everything, nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads } from '../effects.js';
@@ -44,7 +44,7 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
 }
 
 const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
-  ...match.cases.filter((testCase) => followsDatabase(match.view, testCase)),
+  ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
   ...balancedChats(match, (chat) => refusedUser(match.view, chat)),
   ...balancedReads(match),
 ];

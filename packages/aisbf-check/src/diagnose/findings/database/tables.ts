@@ -6,7 +6,7 @@ import { hasNode } from '../../facts/case-kinds.js';
 import { exchangesWith } from '../../facts/gateway-responses.js';
 import { isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
 import { isOnOtherDatabase } from '../../facts/node-of-case.js';
-import { followsDatabase, refusedUser } from '../../facts/other-database.js';
+import { isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -135,7 +135,9 @@ export const schemaVisibleTwice = {
       const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
       if (onOtherDatabase.length === 0) return [];
       const rejectsUsers = onOtherDatabase.some((testCase) => refusedUser(view, testCase));
-      return cases.filter((testCase) => followsDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')));
+      return cases.filter(
+        (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
+      );
     },
     facts: ({ view, failures, cases }) => [
       fact`it sees ${listed(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,

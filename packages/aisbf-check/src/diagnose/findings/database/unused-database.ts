@@ -1,7 +1,7 @@
 import { failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { everyUserUnknown, followsDatabase, refusedUser } from '../../facts/other-database.js';
+import { everyUserUnknown, isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
@@ -26,6 +26,8 @@ export const unusedByEveryNode: Detection = {
   comparable: canShowDatabase,
   explains({ view }) {
     const rejectsUsers = view.cells.some((testCase) => refusedUser(view, testCase));
-    return view.cells.filter((testCase) => followsDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')));
+    return view.cells.filter(
+      (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
+    );
   },
 };

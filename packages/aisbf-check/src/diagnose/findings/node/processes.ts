@@ -8,7 +8,7 @@ import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { isUnknownToken } from '../../facts/case-kinds.js';
 import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
-import { followsDatabase } from '../../facts/other-database.js';
+import { isEffectOfOtherDatabase } from '../../facts/other-database.js';
 import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
 import { seriesIn } from '../../facts/shown-patterns.js';
 import { everything } from '../../facts/suspects.js';
@@ -42,7 +42,7 @@ const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
 const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
   ...[...match.cases, ...servedByNodes(match)].filter(isUnknownToken),
   ...balancedChats(match, isUnknownToken),
-  ...match.cases.filter((testCase) => followsDatabase(match.view, testCase)),
+  ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
 ];
 
 function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {

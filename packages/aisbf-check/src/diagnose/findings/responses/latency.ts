@@ -20,7 +20,7 @@ import { isLate } from '../../facts/look-ups.js';
 import { areOnEveryWorkingNode, areSpecificToNode, passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
-import { failsAsWhole } from '../../facts/partial-failures.js';
+import { failsRegardlessOfRequest } from '../../facts/partial-failures.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, servedByNodes } from '../effects.js';
@@ -159,7 +159,7 @@ export const everyNodeSlow = {
     when: ({ view, failures }) =>
       areOnEveryWorkingNode(
         view,
-        failures.filter((testCase) => failsAsWhole(view, testCase.cell.node ?? '', testCase)),
+        failures.filter((testCase) => failsRegardlessOfRequest(view, testCase.cell.node ?? '', testCase)),
       ) && spanSeveralProviders(failures),
     explains: (match) => [
       ...match.cases.filter(failsWith('too-slow')).filter(isThroughBalancer),

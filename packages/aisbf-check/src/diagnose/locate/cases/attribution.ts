@@ -6,7 +6,7 @@ import { countedFactors } from '../../facts/factors.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
 import type { LocateOptions } from '../investigate.js';
 import { type Located, type LocatedCause, locate } from '../locate.js';
-import { type ComparedFactor, isFailure, isResting, mayBeChance, observationsOf } from './observations.js';
+import { type ComparedFactor, isBlockedByCooldown, isFailure, mayBeChance, observationsOf } from './observations.js';
 import { componentsOf, everything, isComponent } from './suspect-components.js';
 
 /** The statistically most likely cause of some failures that no rule explains. */
@@ -39,7 +39,7 @@ function alternativesOf(
  */
 function likeliestFirst(alternatives: readonly (readonly Suspect[])[], cases: readonly JudgedCase[]): readonly (readonly Suspect[])[] {
   const [first = []] = alternatives;
-  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.verdict.code) || isResting(testCase));
+  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.verdict.code) || isBlockedByCooldown(testCase));
   if (!first.some(({ factor }) => factor === 'route') || !reachedProvider) return alternatives;
   const otherSuspects = first.filter(({ factor }) => factor !== 'route');
   const likelier = alternatives.find(
@@ -81,7 +81,7 @@ const unattributed = (cells: readonly JudgedCase[]): Attribution => ({
 });
 
 /** Merges attributions with the same suspects. A cause that affects only some checks is located once for each of them. */
-export function merged(attributions: readonly Attribution[]): readonly Attribution[] {
+export function mergeBySuspects(attributions: readonly Attribution[]): readonly Attribution[] {
   const bySuspects = new Map<string, Attribution>();
   for (const attribution of attributions) {
     const key = JSON.stringify(attribution.culprits);
@@ -116,12 +116,15 @@ function withSameResponses(found: readonly Attribution[], cases: readonly Judged
   );
   return found.map((attribution) => ({
     ...attribution,
-    cells: unique([...attribution.cells, ...attribution.cells.flatMap(({ verdict }) => unattributedByResponse.get(verdict.evidence[0] ?? '') ?? [])]),
+    cells: unique([
+      ...attribution.cells,
+      ...attribution.cells.flatMap(({ verdict }) => unattributedByResponse.get(verdict.evidence[0] ?? '') ?? []),
+    ]),
   }));
 }
 
 /** The factors by which the statistical engine compares test cases. */
-export const comparison: LocateOptions<ComparedFactor> = {
+export const CASE_COMPARISON_OPTIONS: LocateOptions<ComparedFactor> = {
   factors: [...countedFactors, 'store', 'check'],
   grouped: 'node',
   scope: 'check',
@@ -141,7 +144,9 @@ function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: St
     const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === store.culprits[0]?.level);
     const failsOnlyAtStore = ({ cells }: Attribution): boolean => cells.every(needsStore);
     const onNodes = result.filter(
-      (attribution) => attribution.culprits.some(({ factor }) => factor === 'node') && (nodes.size > 1 ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)),
+      (attribution) =>
+        attribution.culprits.some(({ factor }) => factor === 'node') &&
+        (nodes.size > 1 ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)),
     );
     const cause = nodes.size > 1 ? undefined : onNodes.find((one) => one.culprits.length === 1 || !failsOnlyAtStore(one));
     const [kept, absorbed] = cause === undefined ? [store, onNodes] : [cause, [store]];
@@ -162,7 +167,9 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
     const [provider, another] = attribution.culprits;
     if (provider?.factor !== 'provider' || another !== undefined) continue;
     const users = new Set(cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ cell }) => cell.identity));
-    const identityIndex = result.findIndex(({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && users.has(suspect.level));
+    const identityIndex = result.findIndex(
+      ({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && users.has(suspect.level),
+    );
     const cause = result[identityIndex];
     if (users.size !== 1 || cause === undefined) continue;
     result[identityIndex] = { ...cause, cells: unique([...cause.cells, ...attribution.cells]) };
@@ -184,7 +191,7 @@ export function attributeRemainder(
   const probes = observationsOf(cases, storesOf);
   const located = locate(
     probes.map(({ observation }) => observation),
-    comparison,
+    CASE_COMPARISON_OPTIONS,
   );
   const found = located
     .map((one) => attributionOf(one, unique(one.failures.flatMap((at) => probes[at]?.cell ?? [])), storesOf))
@@ -194,7 +201,7 @@ export function attributeRemainder(
   const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
   const nodes = new Set(cases.flatMap((testCase) => servedNode(testCase) ?? []));
   return [
-    ...mergePrivateProviders(mergeStoresWithNodes(merged(mergeAllNodes(merged(named), nodes)), storesOf), cases),
+    ...mergePrivateProviders(mergeStoresWithNodes(mergeBySuspects(mergeAllNodes(mergeBySuspects(named), nodes)), storesOf), cases),
     ...(unexplained.length === 0 ? [] : [unattributed(unexplained)]),
   ];
 }

@@ -15,8 +15,8 @@ import type { Json } from '../../../model/test-result.js';
 import { isProviderCode } from '../../facts/controls.js';
 import { countedFactors, levelsOf } from '../../facts/factors.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
-import { metProviders, namedProviders } from '../../facts/served-provider.js';
-import type { Met, Observation } from '../observation.js';
+import { namedProviders, possibleServingProviders } from '../../facts/served-provider.js';
+import type { LevelExposure, Observation } from '../observation.js';
 
 /** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
 export type ComparedFactor = (typeof countedFactors)[number] | 'store' | 'check';
@@ -51,10 +51,10 @@ function involvedLevels(
   { named }: Paths,
 ): readonly string[] {
   if (factor === 'node') return involvedNodes(testCase, node);
-  return factor === 'provider' ? metProviders(testCase, named) : unique(levelsOf(testCase, factor));
+  return factor === 'provider' ? possibleServingProviders(testCase, named) : unique(levelsOf(testCase, factor));
 }
 
-function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly Met<ComparedFactor>[] {
+function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly LevelExposure<ComparedFactor>[] {
   const levels = countedFactors.flatMap((factor) => {
     const factorLevels = involvedLevels(testCase, factor, node, paths);
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
@@ -117,18 +117,20 @@ const STORE_CODES: readonly ResultCode[] = ['store-unreachable', 'store-access',
 const isStoreFailure = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && hasCode(testCase, ...STORE_CODES);
 
 /** True if the node has put the provider in cooldown, which means that the provider failed there earlier. */
-export const isResting = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
+export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
+  testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
 /** True if the request was skipped because its target was always slow. It would have been slow too. */
 const isSkippedAsSlow = (testCase: JudgedCase): boolean => text(testCase, 'because') === 'known-slow';
 
-const impliesFailure = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isResting(testCase) || isSkippedAsSlow(testCase);
+const impliesFailure = (testCase: JudgedCase): boolean =>
+  isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
 
 /** True if the attribution must explain the test case. */
 export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
 
 /** True if the test case is evidence for or against a component. */
-export const isTold = (testCase: JudgedCase): boolean => judged(testCase) || impliesFailure(testCase);
+export const isInformativeCase = (testCase: JudgedCase): boolean => judged(testCase) || impliesFailure(testCase);
 
 /** Converts test cases to the input of the statistical engine: failure counts by factor level, each paired with its test case. */
 export function observationsOf(

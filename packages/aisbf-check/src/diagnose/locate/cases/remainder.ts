@@ -2,15 +2,15 @@ import { directCasesOn, failed, isNodesOwnError, isUser, nodesOf, passed, served
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { neededStores } from '../../facts/needed-stores.js';
-import { type Attribution, attributeRemainder, merged } from './attribution.js';
-import { isFailure, isResting, isTold } from './observations.js';
+import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
+import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
 /** Returns the test cases that no rule explains, from each check that has an unexplained failure. Passes are included as controls. */
 export function remainderOf(view: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   const checks = new Set(
     view.cells.filter((testCase) => isFailure(testCase) && !explained.has(testCase.id)).map((testCase) => testCase.cell.check),
   );
-  return view.cells.filter((testCase) => isTold(testCase) && checks.has(testCase.cell.check) && !explained.has(testCase.id));
+  return view.cells.filter((testCase) => isInformativeCase(testCase) && checks.has(testCase.cell.check) && !explained.has(testCase.id));
 }
 
 /**
@@ -18,7 +18,7 @@ export function remainderOf(view: RunView, explained: ReadonlySet<CaseId>): read
  * that store. A provider in cooldown is evidence only against a node, when other nodes succeed with the same provider.
  */
 const isDefinite = ({ kind, culprits, rivals, cells }: Attribution): boolean =>
-  cells.every(isResting)
+  cells.every(isBlockedByCooldown)
     ? [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'))
     : kind === 'attributed' && culprits.every(({ factor }) => factor === 'store');
 
@@ -45,7 +45,8 @@ export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): r
   const remainder = remainderOf(view, explained);
   if (remainder.length === 0) return [];
   const [shared] = databaseErrors(view, remainder);
-  if (shared !== undefined) return merged([shared, ...attributionsOf(view, new Set([...explained, ...shared.cells.map(({ id }) => id)]))]);
+  if (shared !== undefined)
+    return mergeBySuspects([shared, ...attributionsOf(view, new Set([...explained, ...shared.cells.map(({ id }) => id)]))]);
   return attributeRemainder(remainder, (testCase) => neededStores(view, testCase)).filter(
     (attribution) => attribution.cells.some(failed) || isDefinite(attribution),
   );

@@ -7,22 +7,22 @@ const SLICE_MS = 1;
  * Queues work that nothing waits for, such as recording a response. Responses arrive in bursts. If each were recorded at once, the last
  * node of a burst would sit idle until all others were done. Deferred, the work is done while the nodes handle their next requests.
  */
-export class Backlog {
+export class DeferredWork {
   readonly #waiting: (() => void)[] = [];
   #draining: Promise<void> | undefined;
   #failed: { readonly error: unknown } | undefined;
 
-  /** @param most the longest queue; beyond it the oldest task runs at once, which bounds the memory */
-  constructor(readonly most: number) {}
+  /** @param maxLength the longest queue; beyond it the oldest task runs at once, which bounds the memory */
+  constructor(readonly maxLength: number) {}
 
   add(work: () => void): void {
     this.#waiting.push(work);
-    if (this.#waiting.length > this.most) this.#runOldest();
+    if (this.#waiting.length > this.maxLength) this.#runOldest();
     this.#draining ??= this.#drain();
   }
 
   /** Resolves when the queue is empty. @throws the error of the first task that failed; the other tasks still run */
-  async empty(): Promise<void> {
+  async flush(): Promise<void> {
     await this.#draining;
     if (this.#failed !== undefined) throw this.#failed.error;
   }

@@ -35,7 +35,7 @@ export class LiveResponses implements Responses {
   }
 
   /** Returns a new view of the observations. Checks cache work per view, so it is valid only until the next observation is added. */
-  look(): Responses {
+  currentView(): Responses {
     return { get: (key) => this.get(key), all: () => this.all() };
   }
 }

@@ -11,7 +11,7 @@ interface Waiting {
 }
 
 /** Measures how long each probe waited before it was sent: for the scheduler's constraints, for locks, and for limits. `--timing` shows it. */
-export class Waits {
+export class QueueTimes {
   readonly #waiting = new Map<string, Waiting>();
 
   /** @param now milliseconds since the run began */

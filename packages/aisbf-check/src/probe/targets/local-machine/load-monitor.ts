@@ -4,7 +4,7 @@ import { isLostConnection } from '../../../model/lost-connection.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { ObserverHealth } from '../../../model/observer-health.js';
 import type { Slice } from './starved-spans.js';
-import { starvedSpans, WAITING_SHARE } from './starved-spans.js';
+import { STARVED_WAITING_SHARE, starvedSpans } from './starved-spans.js';
 import { type SystemTimes, systemTimes } from './system-times.js';
 
 /** Returns how long this process waited for a CPU in the given period. A slice that partly overlaps it counts proportionally. */
@@ -22,7 +22,7 @@ const inMs = (nanoseconds: number): number => Math.max(0, Math.round(nanoseconds
 const share = (part: number, whole: number): number => (whole <= 0 ? 0 : Math.round((100 * part) / whole) / 100);
 
 /** Measures event loop delay and CPU starvation during a run, so that the tool does not blame the cluster for its own slowness. */
-export class ObserverWatch {
+export class LoadMonitor {
   readonly #totalDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #sliceDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #slices: Slice[] = [];
@@ -60,14 +60,14 @@ export class ObserverWatch {
    * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. Other processes on this machine, such as
    * the nodes of a lab, waited as well.
    */
-  takenSince(fromMs: number): number {
+  unstarvedMsSince(fromMs: number): number {
     const { slice } = this.#current();
     return slice.toMs - fromMs - waitedWithin([...this.#slices, slice], fromMs, slice.toMs);
   }
 
   /** Returns true if this process waited for a CPU during nearly all of the last `lastMs` milliseconds. */
   wasStarvedFor(lastMs: number): boolean {
-    return this.takenSince(this.now() - lastMs) <= (1 - WAITING_SHARE) * lastMs;
+    return this.unstarvedMsSince(this.now() - lastMs) <= (1 - STARVED_WAITING_SHARE) * lastMs;
   }
 
   /** Returns the slice that is still open. */
@@ -97,7 +97,7 @@ export class ObserverWatch {
   }
 
   /** Runs synchronous work of this tool. The stall that it causes is no sign of a busy machine, so it is left out of the slices. */
-  aside<T>(work: () => T): T {
+  runUnmeasured<T>(work: () => T): T {
     this.#closeSlice();
     try {
       return work();

@@ -11,10 +11,10 @@ export interface Slice {
 /** An event loop delay of this length makes a prompt response look late, and an open connection look lost. */
 const STARVED_LOOP_DELAY_MS = 500;
 /** A process that waits for a CPU this share of its time runs 5 times slower. Smaller shares are normal load and cost milliseconds. */
-export const WAITING_SHARE = 0.8;
+export const STARVED_WAITING_SHARE = 0.8;
 
 const isStarved = ({ fromMs, toMs, delayMs, waitedMs = 0 }: Slice): boolean =>
-  delayMs >= STARVED_LOOP_DELAY_MS || waitedMs >= WAITING_SHARE * (toMs - fromMs);
+  delayMs >= STARVED_LOOP_DELAY_MS || waitedMs >= STARVED_WAITING_SHARE * (toMs - fromMs);
 
 /** Returns the periods in which this process was starved of CPU. Adjacent slices are merged. */
 export function starvedSpans(slices: readonly Slice[]): readonly (readonly [number, number])[] {

@@ -6,7 +6,7 @@ import { ItemReducer } from './item-reducer.js';
 const MAX_LISTING_FACTOR = 8;
 
 /** The size and SHA-256 of a body that was reduced. They still show whether two bodies were equal. */
-export interface Whole {
+export interface BodyDigest {
   readonly bytes: number;
   readonly sha256: string;
 }
@@ -18,11 +18,11 @@ export class BodyReader {
   #listing: { readonly hash: Hash; readonly items: ItemReducer } | undefined;
 
   /**
-   * @param mostHeld the most bytes to keep in memory
+   * @param maxHeldBytes the most bytes to keep in memory
    * @param fields the fields to keep of each item in a long listing; undefined keeps the whole body
    */
   constructor(
-    readonly mostHeld: number,
+    readonly maxHeldBytes: number,
     readonly fields: ReadonlySet<string> | undefined,
   ) {}
 
@@ -35,12 +35,12 @@ export class BodyReader {
     this.#bytes += chunk.byteLength;
     if (this.#listing === undefined) {
       this.#chunks.push(chunk);
-      if (this.fields === undefined || this.#bytes <= BODY_CAP) return this.#bytes <= this.mostHeld;
+      if (this.fields === undefined || this.#bytes <= BODY_CAP) return this.#bytes <= this.maxHeldBytes;
       this.#listing = { hash: createHash('sha256'), items: new ItemReducer(this.fields) };
       for (const earlier of this.#chunks) this.#reduce(earlier);
       this.#chunks = [];
     } else this.#reduce(chunk);
-    return this.#listing.items.held <= this.mostHeld && this.#bytes <= MAX_LISTING_FACTOR * this.mostHeld;
+    return this.#listing.items.held <= this.maxHeldBytes && this.#bytes <= MAX_LISTING_FACTOR * this.maxHeldBytes;
   }
 
   /** The complete body, unless it was reduced. */
@@ -49,7 +49,7 @@ export class BodyReader {
   }
 
   /** Returns the reduced listing and the digest of the original, or undefined if the body was not reduced. */
-  reduced(): { readonly text: string; readonly whole: Whole } | undefined {
+  reduced(): { readonly text: string; readonly whole: BodyDigest } | undefined {
     if (this.#listing === undefined) return undefined;
     const { hash, items } = this.#listing;
     return { text: items.text, whole: { bytes: this.#bytes, sha256: hash.digest('hex') } };

@@ -1,6 +1,6 @@
 import { errors } from 'undici';
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
-import { codesOf, LOOKUP_FAILED_FOR_NOW, OUT_OF_RESOURCES, TLS_CODE, wordsOf } from '../error-codes.js';
+import { codesOf, describeThrown, OUT_OF_RESOURCES, TEMPORARY_DNS_FAILURE, TLS_CODE } from '../error-codes.js';
 import { ProxyError } from './proxy-error.js';
 
 const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
@@ -36,7 +36,7 @@ const isParserError = (thrown: unknown): boolean =>
 function classOfCode(code: string): ErrorClass | undefined {
   if (OUT_OF_RESOURCES.has(code)) return 'observer';
   // Temporary DNS failures have been retried by now, so this name cannot be resolved.
-  if (code === LOOKUP_FAILED_FOR_NOW) return 'dns';
+  if (code === TEMPORARY_DNS_FAILURE) return 'dns';
   if (TLS_CODE.test(code)) return 'tls';
   return code.startsWith('HPE_') ? 'protocol' : CLASS_OF_CODE[code];
 }
@@ -46,7 +46,7 @@ type Unanswered = Omit<Extract<Outcome, { kind: 'unanswered' }>, 'kind' | 'setti
 
 /** Classifies an error thrown by undici. An unknown error is blamed on this machine (class `observer`), never on the target. */
 export function classifyHttpError(thrown: unknown): Unanswered {
-  const message = wordsOf(thrown);
+  const message = describeThrown(thrown);
   if (thrown instanceof ProxyError) return { class: 'proxy', message: thrown.message, proxy: { url: thrown.url, trouble: thrown.trouble } };
   if (isParserError(thrown)) return { class: 'protocol', message };
   if (WITHIN_HANDSHAKE.test(message)) return { class: 'tls', message };

@@ -1,5 +1,5 @@
 /** The error with which this process aborts a request. */
-export class Ended extends Error {
+export class RequestAborted extends Error {
   override readonly name = 'Ended';
   constructor(readonly why: 'deadline' | 'interrupted') {
     super(why === 'deadline' ? 'the time limit of one request was reached' : 'the run was interrupted');
@@ -10,13 +10,13 @@ export class Ended extends Error {
 export class Deadline implements Disposable {
   readonly #controller = new AbortController();
   readonly #timer: NodeJS.Timeout;
-  readonly #interrupt = (): void => this.#controller.abort(new Ended('interrupted'));
+  readonly #interrupt = (): void => this.#controller.abort(new RequestAborted('interrupted'));
 
   constructor(
     ms: number,
     readonly outer: AbortSignal,
   ) {
-    this.#timer = setTimeout(() => this.#controller.abort(new Ended('deadline')), ms);
+    this.#timer = setTimeout(() => this.#controller.abort(new RequestAborted('deadline')), ms);
     if (outer.aborted) this.#interrupt();
     else outer.addEventListener('abort', this.#interrupt, { once: true });
   }

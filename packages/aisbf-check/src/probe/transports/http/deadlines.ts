@@ -1,9 +1,9 @@
-import { Ended } from './deadline.js';
-import { type Extension, patientTimer, type WasStarvedFor } from './extendable-timer.js';
+import { RequestAborted } from './deadline.js';
+import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
 
 /** A request that can be aborted. */
 export interface Endable {
-  end(reason: Ended): void;
+  end(reason: RequestAborted): void;
 }
 
 /**
@@ -25,7 +25,7 @@ export class Deadlines {
     outer.addEventListener(
       'abort',
       () => {
-        for (const endable of this.#inFlight) endable?.end(new Ended('interrupted'));
+        for (const endable of this.#inFlight) endable?.end(new RequestAborted('interrupted'));
       },
       { once: true },
     );
@@ -36,8 +36,8 @@ export class Deadlines {
    * @returns a function that cancels the deadline
    */
   start(endable: Endable, ms: number, isUninterruptible = false, extension?: Extension): () => void {
-    if (this.outer.aborted && !isUninterruptible) endable.end(new Ended('interrupted'));
-    const cancelTimer = patientTimer(ms, this.wasStarvedFor, () => endable.end(new Ended('deadline')), extension);
+    if (this.outer.aborted && !isUninterruptible) endable.end(new RequestAborted('interrupted'));
+    const cancelTimer = startExtendableTimer(ms, this.wasStarvedFor, () => endable.end(new RequestAborted('deadline')), extension);
     const slot = isUninterruptible ? undefined : (this.#freeSlots.pop() ?? this.#inFlight.length);
     if (slot !== undefined) this.#inFlight[slot] = endable;
     return () => {

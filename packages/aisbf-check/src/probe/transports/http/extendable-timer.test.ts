@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { patientTimer } from './extendable-timer.js';
+import { startExtendableTimer } from './extendable-timer.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -9,7 +9,7 @@ test.each([
   [true, 200],
 ])('on a machine that is too busy (%s) a limit of 100 ms ends after %i ms', (isBusy, endsMs) => {
   const work = vi.fn();
-  patientTimer(100, () => isBusy, work);
+  startExtendableTimer(100, () => isBusy, work);
   vi.advanceTimersByTime(endsMs - 1);
   expect(work).not.toHaveBeenCalled();
   vi.advanceTimersByTime(1);
@@ -18,7 +18,7 @@ test.each([
 
 test.each([50, 150])('a timer that is cancelled after %i ms does not fire', (afterMs) => {
   const work = vi.fn();
-  const callOff = patientTimer(100, () => true, work);
+  const callOff = startExtendableTimer(100, () => true, work);
   vi.advanceTimersByTime(afterMs);
   callOff();
   vi.advanceTimersByTime(1000);

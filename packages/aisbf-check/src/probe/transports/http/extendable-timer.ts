@@ -10,7 +10,7 @@ export type Extension = (limitMs: number) => number;
  * @param extension may postpone it further
  * @returns a function that cancels the timer
  */
-export function patientTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {
+export function startExtendableTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {
   const expire = (): void => {
     const moreMs = extension?.(ms) ?? 0;
     if (moreMs > 0) timer = setTimeout(expire, moreMs);

@@ -10,12 +10,12 @@ import { withSecretsInRequest } from '../step-secrets.js';
 import type { Tokens } from '../tokens.js';
 import { classifyHttpError } from './classify-http.js';
 import { CookieJars } from './cookie-jars.js';
-import { Ended } from './deadline.js';
+import { RequestAborted } from './deadline.js';
 import { Deadlines } from './deadlines.js';
 import { Dispatchers } from './dispatchers.js';
 import type { Extension, WasStarvedFor } from './extendable-timer.js';
 import type { HttpTarget } from './http-target.js';
-import { pathBelow, placeOf } from './http-target.js';
+import { httpTargetOf, pathBelow } from './http-target.js';
 import { type ProxyError, refusedForward } from './proxy-error.js';
 import { forwardHeaders } from './proxy-route.js';
 import { type Head, type Received, Transfer } from './transfer.js';
@@ -69,14 +69,14 @@ function readHeaders(raw: Readonly<Record<string, string | readonly string[] | u
 }
 
 /** The outcome of one attempt. `thrown` is the error if no response came, and decides whether to retry. */
-export interface Tried {
+export interface HttpAttempt {
   readonly outcome: Outcome;
   readonly thrown?: unknown;
 }
 
-export interface HowToSend {
+export interface HttpSendOptions {
   /** True for clean-up requests, which an interruption must not abort. */
-  readonly anyway?: boolean;
+  readonly isUninterruptible?: boolean;
   /** The default is the limits of the cluster file. */
   readonly timeouts?: Timeouts;
   /** A shorter wait for the headers, for a target that has timed out before. */
@@ -116,9 +116,15 @@ export class HttpProbe {
    *
    * @throws {NeedMissing}
    */
-  async send(recorded: HttpRequest, traceparent: string, sendOptions: HowToSend = {}): Promise<Tried> {
+  async send(recorded: HttpRequest, traceparent: string, sendOptions: HttpSendOptions = {}): Promise<HttpAttempt> {
     const request = withSecretsInRequest(recorded, this.tokens.redactor);
-    const { anyway = false, timeouts = plainTimeouts(this.cluster.limits), headersTimeoutMs, extension, userAgent } = sendOptions;
+    const {
+      isUninterruptible: anyway = false,
+      timeouts = plainTimeouts(this.cluster.limits),
+      headersTimeoutMs,
+      extension,
+      userAgent,
+    } = sendOptions;
     const headersWithinMs = Math.min(headersTimeoutMs ?? Number.POSITIVE_INFINITY, timeouts.headersTimeoutMs.ms);
     const target = this.#targetOf(request.to);
     const headers = this.#headers(request, target, traceparent);
@@ -137,7 +143,7 @@ export class HttpProbe {
       const clear = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, anyway, extension);
       try {
         const options = this.#request(request, target, headers, timeouts.bodyTimeoutMs.ms);
-        return { outcome: this.#outcomeOf(request, target, await transfer.over(dispatcher, options, headersWithinMs, extension)) };
+        return { outcome: this.#outcomeOf(request, target, await transfer.send(dispatcher, options, headersWithinMs, extension)) };
       } finally {
         clear();
         if (request.fresh) await dispatcher.destroy();
@@ -149,7 +155,7 @@ export class HttpProbe {
 
   #targetOf(to: Destination): HttpTarget {
     const name = destinationName(to);
-    const known = this.#targets.get(name) ?? placeOf(to, this.cluster);
+    const known = this.#targets.get(name) ?? httpTargetOf(to, this.cluster);
     this.#targets.set(name, known);
     return known;
   }
@@ -240,7 +246,7 @@ const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<H
   route?.kind === 'forward' ? refusedForward(route.proxy, origin, status, readHeaders(headers)) : undefined;
 
 function unanswered(thrown: unknown, headersSeen: boolean): Outcome {
-  if (!(thrown instanceof Ended)) return { kind: 'unanswered', ...classifyHttpError(thrown) };
+  if (!(thrown instanceof RequestAborted)) return { kind: 'unanswered', ...classifyHttpError(thrown) };
   if (thrown.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: thrown.message };
   return { kind: 'unanswered', class: headersSeen ? 'body-timeout' : 'headers-timeout', message: thrown.message };
 }

@@ -2,7 +2,7 @@ import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Destination } from '../../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
-import { type Route, routeTo } from './proxy-route.js';
+import { type ProxyRoute, routeTo } from './proxy-route.js';
 
 /** The address and connection settings of a node, the balancer or a neighbouring cluster. */
 export interface HttpTarget {
@@ -11,7 +11,7 @@ export interface HttpTarget {
   readonly host?: string;
   readonly tls?: Tls;
   /** The proxy to use. Without it the connection is direct. */
-  readonly route?: Route;
+  readonly route?: ProxyRoute;
 }
 
 interface Declared {
@@ -30,7 +30,7 @@ function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTar
 }
 
 /** Looks up a destination in the cluster file. @throws {NeedMissing} if it is not declared, or is a drained node */
-export function placeOf(to: Destination, cluster: Cluster): HttpTarget {
+export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
   if (to.kind === 'balancer') {
     if (!cluster.entry) throw new NeedMissing('no entry (balancer) is declared');
     return toHttpTarget(cluster.entry, cluster);

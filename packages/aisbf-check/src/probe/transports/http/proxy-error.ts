@@ -1,6 +1,6 @@
 import type { ProxyServer } from '../../../cluster-file/cluster.js';
 import type { ProxyTrouble } from '../../../model/observation.js';
-import { codesOf, wordsOf } from '../error-codes.js';
+import { codesOf, describeThrown } from '../error-codes.js';
 
 /** Why a request stopped at the proxy, and what the user should do. */
 interface Refusal {
@@ -34,7 +34,7 @@ export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: un
     target,
     {
       trouble: 'unreachable',
-      why: `no connection to the proxy (${wordsOf(cause)})`,
+      why: `no connection to the proxy (${describeThrown(cause)})`,
       please: 'correct the address of the proxy (proxy: in the cluster file, or --proxy), or check that it runs',
     },
     cause,
@@ -48,7 +48,7 @@ export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknow
     target,
     {
       trouble: isLate ? 'target-unreachable' : 'failed',
-      why: isLate ? 'it did not answer CONNECT in time' : `it did not answer CONNECT (${wordsOf(cause)})`,
+      why: isLate ? 'it did not answer CONNECT in time' : `it did not answer CONNECT (${describeThrown(cause)})`,
       please: isLate
         ? "see from the proxy's machine whether that address can be reached, or name the host in noProxy"
         : 'check that it is an HTTP proxy, and read its log',

@@ -5,13 +5,13 @@ import { isForwarded, proxyFor } from '../../../cluster-file/proxy-for.js';
  * How a target is reached through a proxy. With `tunnel` the proxy opens a connection (CONNECT) and cannot read the traffic. With `forward`
  * it receives each request. Proxies expect that for plain HTTP, and many allow CONNECT only to port 443.
  */
-export interface Route {
+export interface ProxyRoute {
   readonly kind: 'tunnel' | 'forward';
   readonly proxy: ProxyServer;
 }
 
 /** Returns undefined for a direct connection. @param host the Host header to send */
-export function routeTo(url: string, host: string | undefined, setting: ProxySetting | undefined): Route | undefined {
+export function routeTo(url: string, host: string | undefined, setting: ProxySetting | undefined): ProxyRoute | undefined {
   const proxy = proxyFor(url, setting);
   if (proxy === undefined) return undefined;
   return { kind: isForwarded(url, host, setting) ? 'forward' : 'tunnel', proxy };

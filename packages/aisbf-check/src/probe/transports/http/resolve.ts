@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { performance } from 'node:perf_hooks';
-import { wordsOf } from '../error-codes.js';
+import { describeThrown } from '../error-codes.js';
 
 /** The result of a lookup with the system's resolver, which all requests of this program use. */
 export interface Resolution {
@@ -22,6 +22,6 @@ export async function resolveName(name: string): Promise<Resolution> {
     const found = await lookup(name, { all: true });
     return { name, addresses: [...new Set(found.map(({ address }) => address))].toSorted(), ms: ms() };
   } catch (error) {
-    return { name, addresses: [], ms: ms(), problem: wordsOf(error) };
+    return { name, addresses: [], ms: ms(), problem: describeThrown(error) };
   }
 }

@@ -8,9 +8,9 @@ import type { TlsRequest } from '../../../model/probe-request.js';
 import { UNNAMED_CERTIFICATE_ERROR } from '../error-codes.js';
 import { certificatesOf } from './certificates.js';
 import { classifyHttpError } from './classify-http.js';
-import { Deadline, Ended } from './deadline.js';
+import { Deadline, RequestAborted } from './deadline.js';
 import { sharedLookup } from './dns-cache.js';
-import { placeOf } from './http-target.js';
+import { httpTargetOf } from './http-target.js';
 import { sentServerName, serverNameOf } from './server-name.js';
 import { tlsOptions } from './tls-options.js';
 import { openTunnel } from './tunnel.js';
@@ -36,7 +36,7 @@ export class TlsProbe {
   }
 
   async #handshake(request: TlsRequest, rejectUnauthorized: boolean, signal: AbortSignal): Promise<Outcome> {
-    const target = placeOf(request.to, this.cluster);
+    const target = httpTargetOf(request.to, this.cluster);
     const serverName = serverNameOf(target);
     try {
       const files = target.tls === undefined ? {} : await tlsOptions(target.tls);
@@ -94,9 +94,9 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
 }
 
 /** An aborted `once` throws an AbortError whose cause is the reason. */
-const abortReasonOf = (thrown: unknown): Ended | undefined => {
-  if (thrown instanceof Ended) return thrown;
-  return thrown instanceof Error && thrown.cause instanceof Ended ? thrown.cause : undefined;
+const abortReasonOf = (thrown: unknown): RequestAborted | undefined => {
+  if (thrown instanceof RequestAborted) return thrown;
+  return thrown instanceof Error && thrown.cause instanceof RequestAborted ? thrown.cause : undefined;
 };
 
 function unanswered(thrown: unknown): Outcome {

@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
 import { type Dispatcher, errors } from 'undici';
-import { BodyReader, type Whole } from './body-reader.js';
+import { type BodyDigest, BodyReader } from './body-reader.js';
 import { classifyHttpError } from './classify-http.js';
-import type { Ended } from './deadline.js';
+import type { RequestAborted } from './deadline.js';
 import { decodeBody } from './decode-body.js';
-import { type Extension, patientTimer, type WasStarvedFor } from './extendable-timer.js';
+import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
 
 /** This many arrival times are enough to find gaps in a stream of any length. */
 const MAX_ARRIVALS = 256;
@@ -34,7 +34,7 @@ export interface Head {
 /** A response before redaction. */
 export interface Received extends Head {
   readonly body: /** The field `whole` is set if the body is a long listing that was reduced. */
-    | { readonly kind: 'whole'; readonly text: string; readonly whole?: Whole; readonly undecodable?: true }
+    | { readonly kind: 'whole'; readonly text: string; readonly whole?: BodyDigest; readonly undecodable?: true }
     /** The body ended before its announced length. */
     | { readonly kind: 'broken-off'; readonly text: string }
     /** Reading stopped after `bytes`. `packed` means that the body exceeded the limit only when decoded. */
@@ -63,7 +63,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #headersWithinMs = 0;
   #extension: Extension | undefined;
   #stopWaiting: () => void = () => undefined;
-  #reason: Ended | undefined;
+  #reason: RequestAborted | undefined;
   #resolve: (received: Received) => void = () => undefined;
   #reject: (error: Error) => void = () => undefined;
 
@@ -88,7 +88,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
    * Sends the request once. @throws a connection error, a time-out, or the reason passed to {@link Transfer.end}
    * @param headersWithinMs the time-out for status and headers; it doubles if this process is starved of CPU
    */
-  over(dispatcher: Dispatcher, request: Dispatcher.DispatchOptions, headersWithinMs: number, extension?: Extension): Promise<Received> {
+  send(dispatcher: Dispatcher, request: Dispatcher.DispatchOptions, headersWithinMs: number, extension?: Extension): Promise<Received> {
     this.#extension = extension;
     this.#headersWithinMs = headersWithinMs;
     return new Promise((resolve, reject) => {
@@ -100,7 +100,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   /** Aborts the request. If it still waits for a connection, it fails at once and is never sent. */
-  end(reason: Ended): void {
+  end(reason: RequestAborted): void {
     this.#reason ??= reason;
     if (this.#controller === undefined) this.#reject(this.#reason);
     else this.#controller.abort(this.#reason);
@@ -113,7 +113,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
       return;
     }
     const giveUp = (): void => controller.abort(new errors.HeadersTimeoutError());
-    this.#stopWaiting = patientTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp, this.#extension);
+    this.#stopWaiting = startExtendableTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp, this.#extension);
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Head['headers']): void {

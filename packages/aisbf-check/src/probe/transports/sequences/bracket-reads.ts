@@ -3,8 +3,8 @@ import type { BracketRequest, ReadRequest } from '../../../model/probe-request.j
 import type { Session } from '../../session.js';
 import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
-import { readWithin } from '../send-store.js';
-import { judgeRead } from './read-condition.js';
+import { readInSequence } from '../send-store.js';
+import { evaluateCondition } from './read-condition.js';
 
 const FIRST_PAUSE_MS = 20;
 const PAUSE_GROWTH = 1.5;
@@ -28,8 +28,8 @@ function baselineOf(bracket: BracketRequest, read: ReadRequest, index: number, b
 function readUntil(session: Session, step: Step, before: Outcome | undefined, mayStillChange: () => boolean): Promise<StepResponse> {
   const startMs = session.now();
   return poll(session.signal, async (count) => {
-    const outcome = await safeOutcome(() => readWithin(session, step.read));
-    const state = judgeRead(outcome, step.until, before);
+    const outcome = await safeOutcome(() => readInSequence(session, step.read));
+    const state = evaluateCondition(outcome, step.until, before);
     const waitedMs = session.now() - startMs;
     const isOver = !mayStillChange() || waitedMs >= step.withinMs || outcome.kind !== 'answered';
     return {

@@ -1,11 +1,11 @@
 import type { BracketResponse, Observation, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
 import { forbiddenEffect, withheld } from '../../scheduler/permissions.js';
-import { bearerKey, bearersToHold } from '../../scheduler/required-locks.js';
+import { bearerKey, tokenLocks } from '../../scheduler/required-locks.js';
 import type { Session } from '../../session.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { forbiddenByHarm, interrupted, sendHttp } from '../send-http.js';
-import { readWithin, runStatement } from '../send-store.js';
+import { readInSequence, runStatement } from '../send-store.js';
 import { readAfter, readMeanwhile } from './bracket-reads.js';
 import { Teardown } from './teardown.js';
 
@@ -30,7 +30,7 @@ export async function runBrackets(session: Session, brackets: readonly BracketRe
   const fromMs = session.now();
   const states = brackets.map((bracket): BracketState => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));
   for (const state of states) skipIfForbidden(session, state);
-  const unlock = await session.locks.acquire(bearersToHold(stillRunning(states).map((state) => state.bracket)));
+  const unlock = await session.locks.acquire(tokenLocks(stillRunning(states).map((state) => state.bracket)));
   try {
     await runSteps(session, states);
   } finally {
@@ -48,7 +48,7 @@ const stillRunning = (states: readonly BracketState[]): readonly BracketState[] 
 function skipIfForbidden(session: Session, state: BracketState): void {
   const { bracket } = state;
   const unsent = bracket.stimuli.filter((stimulus) => mustSend(session, stimulus, [bracket]));
-  const shortfall = session.budget.lacksFor(unsent);
+  const shortfall = session.budget.shortfallFor(unsent);
   const ended =
     forbiddenEffect(bracket, session.cluster.allow) ??
     (shortfall === undefined ? skipIfRedisIsDown(session, bracket) : withheld('budget', shortfall));
@@ -65,7 +65,7 @@ function skipIfForbidden(session: Session, state: BracketState): void {
 }
 
 /** Skips a bracket whose effect only Redis could show while Redis is unreachable, so that it spends nothing. */
-function skipIfRedisIsDown({ harm: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
+function skipIfRedisIsDown({ providerGuard: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
   return after.length > 0 && after.every(({ read }) => read.kind === 'redis') ? cacheGone : undefined;
 }
 
@@ -98,7 +98,7 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
     state.ended = outcome;
     return;
   }
-  state.before = await Promise.all(state.bracket.before.map((read) => safeOutcome(() => readWithin(session, read))));
+  state.before = await Promise.all(state.bracket.before.map((read) => safeOutcome(() => readInSequence(session, read))));
   // Without a baseline the later reads would prove nothing, so the stimuli are not sent.
   const missing = state.before.find((outcome) => outcome.kind !== 'answered');
   if (missing) state.ended = missing;
@@ -106,7 +106,7 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
 
 async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
   const brackets = states.map((state) => state.bracket);
-  const held = new Set(bearersToHold(brackets).map((wish) => wish.key));
+  const held = new Set(tokenLocks(brackets).map((wish) => wish.key));
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
     [...stimuli.values()].map((stimulus) => {

@@ -7,9 +7,9 @@ import { forbiddenEffect, withheld } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
 import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
-import { sendAnyway } from '../send-cleanup.js';
-import { interrupted, sendUnrecorded, type Tried } from '../send-http.js';
-import { readWithin, runStatement } from '../send-store.js';
+import { sendCleanupRequest } from '../send-cleanup.js';
+import { interrupted, type SentRequest, sendUnrecorded } from '../send-http.js';
+import { readInSequence, runStatement } from '../send-store.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
 /**
@@ -31,7 +31,8 @@ export async function runConvergence(session: Session, request: ConvergenceReque
     if (failed === undefined) await changeAll(session, request, teardown, changes);
   } finally {
     if (changes.some(({ made }) => mayHaveArrived(made))) {
-      const send = (step: Step) => (step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendAnyway(session, step));
+      const send = (step: Step) =>
+        step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendCleanupRequest(session, step);
       problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
       await sendAfterwards(session, request);
     }
@@ -45,7 +46,7 @@ type ChangeResult = ConvergenceResponse['changes'][number];
 function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Outcome | undefined {
   const sent = changes.flatMap(({ watchers }) => watchers.flatMap(({ first = [], ask: send }) => [...first, send]));
   const httpRequests = sent.filter((step) => step.kind === 'http');
-  const shortfall = session.budget.lacksFor(httpRequests);
+  const shortfall = session.budget.shortfallFor(httpRequests);
   return shortfall === undefined ? undefined : withheld('budget', shortfall);
 }
 
@@ -114,10 +115,10 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
 }
 
 /** Sends one poll without recording it. */
-async function sendPoll(session: Session, step: Step): Promise<Tried> {
+async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
   if (step.kind === 'http') return sendUnrecorded(session, step);
   const fromMs = session.now();
-  return { outcome: interrupted(session) ?? (await safeOutcome(() => readWithin(session, step))), fromMs, sent: { attempt: 1 } };
+  return { outcome: interrupted(session) ?? (await safeOutcome(() => readInSequence(session, step))), fromMs, sent: { attempt: 1 } };
 }
 
 /** Detects a removal that succeeded by its response, while the database kept showing the row for the whole declared time. */
@@ -133,7 +134,7 @@ function whyStillStored({ changes, teardown }: ConvergenceRequest, done: readonl
 async function sendAfterwards(session: Session, { afterwards }: ConvergenceRequest): Promise<void> {
   for (const request of afterwards) {
     const knownFailure = session.health.knownFailure(request);
-    if (knownFailure === undefined) await sendAnyway(session, request);
+    if (knownFailure === undefined) await sendCleanupRequest(session, request);
     else session.observe(request, knownFailure, session.now());
   }
 }

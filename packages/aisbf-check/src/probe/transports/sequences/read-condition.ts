@@ -2,7 +2,7 @@ import type { Outcome } from '../../../model/observation.js';
 import type { Until } from '../../../model/probe-request.js';
 
 /** Whether a polled read meets its condition, may still meet it, or can no longer meet it. */
-export type Judged = 'satisfied' | 'not-yet' | 'never';
+export type ConditionState = 'satisfied' | 'not-yet' | 'never';
 
 function columnOf(outcome: Outcome | undefined, column: string): number | undefined {
   if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
@@ -19,7 +19,7 @@ function exists(outcome: Outcome): boolean {
 }
 
 /** Evaluates a read of MySQL or Redis against its condition. @param before the same read before the requests under test, if there was one */
-export function judgeRead(outcome: Outcome, until: Until, before: Outcome | undefined): Judged {
+export function evaluateCondition(outcome: Outcome, until: Until, before: Outcome | undefined): ConditionState {
   if (until.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
   if (until.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';
   const baseline = columnOf(before, until.column);

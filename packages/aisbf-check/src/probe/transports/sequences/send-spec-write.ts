@@ -4,7 +4,7 @@ import { matchesStatus } from '../../../model/status-pattern.js';
 import type { StepOptions } from '../../../model/step-options.js';
 import { forbiddenEffect } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
-import { trySending } from '../send-cleanup.js';
+import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
 import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
@@ -18,9 +18,9 @@ const isGone = (outcome: Outcome, { acceptedStatuses }: Cleanup): boolean =>
   outcome.kind === 'answered' && outcome.answer.kind === 'http' && matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
 
 async function sendCleanup(session: Session, request: HttpRequest, cleanup: Cleanup): Promise<void> {
-  const first = await trySending(session, request);
+  const first = await sendCleanupUnrecorded(session, request);
   const isConnectionLost = first.outcome.kind === 'unanswered' && CONNECTION_LOST.has(first.outcome.class);
-  const { outcome, fromMs, traceparent } = isConnectionLost ? await trySending(session, request) : first;
+  const { outcome, fromMs, traceparent } = isConnectionLost ? await sendCleanupUnrecorded(session, request) : first;
   const failure = isGone(outcome, cleanup) ? undefined : { why: describeFailure(outcome), removal: `${request.method} ${request.path}` };
   if (cleanup.removes !== undefined) session.specWrites.cleanedUp(cleanup.removes, failure);
   session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });

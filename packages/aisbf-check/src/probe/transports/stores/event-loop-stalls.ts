@@ -6,7 +6,7 @@ const TICK_MS = 10;
  * Measures the longest stall of this process's event loop, whether from its own work or from a lack of CPU. The histogram of `perf_hooks`
  * cannot be used, because it misses the first interval after a reset, which is the one that matters here.
  */
-export class OwnPauses {
+export class EventLoopStalls {
   readonly #timer: NodeJS.Timeout;
   #lastMs = performance.now();
   #longestMs = 0;
@@ -17,7 +17,7 @@ export class OwnPauses {
   }
 
   /** Returns the longest stall since the last call, in milliseconds. */
-  take(): number {
+  takeLongestMs(): number {
     this.#tick();
     const longestMs = this.#longestMs;
     this.#longestMs = 0;

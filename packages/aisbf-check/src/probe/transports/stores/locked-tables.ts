@@ -11,10 +11,10 @@ interface Wait {
 }
 
 /** Remembers which tables are locked, so that the next statement on them does not wait for the same lock. */
-export class WaitingTables {
+export class LockedTables {
   readonly #waits: Wait[] = [];
 
-  waited(sql: string, error: Error): void {
+  recordLockTimeout(sql: string, error: Error): void {
     this.#waits.push({ tables: tablesIn(sql), writing: isWrite(sql), error });
   }
 

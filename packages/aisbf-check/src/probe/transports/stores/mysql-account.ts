@@ -3,11 +3,11 @@ import type { Connection, ConnectionOptions, QueryResult } from 'mysql2/promise'
 import type { Tls } from '../../../cluster-file/cluster.js';
 import type { Secret } from '../../../model/secret.js';
 import { type Release, Semaphore } from '../../scheduler/locks.js';
-import type { WaitingTables } from './locked-tables.js';
+import type { LockedTables } from './locked-tables.js';
 import { classifyStoreError, TlsMismatch } from './store-outcome.js';
-import type { StoreReach } from './store-reachability.js';
+import type { StoreReachability } from './store-reachability.js';
 import { addressOf, mysqlTls } from './store-tls.js';
-import { within } from './with-timeout.js';
+import { withStoreTimeout } from './with-timeout.js';
 
 const MAX_CONNECTIONS = 3;
 const MYSQL_PORT = 3306;
@@ -42,15 +42,15 @@ export class MysqlAccount {
 
   /**
    * @param readOnly true makes the server reject writes on these connections
-   * @param waiting the tables that are known to be locked
+   * @param lockedTables the tables that are known to be locked
    * @param tls the TLS settings; without them the connection is unencrypted
    */
   constructor(
     readonly url: Secret,
     readonly readOnly: boolean,
     readonly timeoutMs: number,
-    readonly reach: StoreReach,
-    readonly waiting: WaitingTables,
+    readonly reach: StoreReachability,
+    readonly lockedTables: LockedTables,
     readonly tls?: Tls,
   ) {}
 
@@ -76,14 +76,14 @@ export class MysqlAccount {
     const releaseSlot: Release = await this.#slots.acquire();
     try {
       this.reach.check();
-      if (!fresh) this.waiting.check(sql);
+      if (!fresh) this.lockedTables.check(sql);
       const reused = fresh ? undefined : await this.#takeIdle();
       const openMs = performance.now();
       const connection = reused ?? (await this.#open());
       try {
         const fromMs = performance.now();
         const sent = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
-        const [result] = await within(this.timeoutMs + 500, sent, 'the statement', () => connection.destroy());
+        const [result] = await withStoreTimeout(this.timeoutMs + 500, sent, 'the statement', () => connection.destroy());
         const sinceMs = performance.now();
         if (fresh) connection.destroy();
         else this.#idle = [...this.#idle, { connection, sinceMs }];
@@ -91,7 +91,7 @@ export class MysqlAccount {
         return { result, ...times };
       } catch (error) {
         connection.destroy();
-        if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.waiting.waited(sql, error);
+        if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);
         throw error;
       }
     } finally {
@@ -114,7 +114,7 @@ export class MysqlAccount {
       this.#drop(connection);
       if (performance.now() - sinceMs < SURELY_OPEN_MS) return connection;
       try {
-        await within(this.timeoutMs, connection.ping(), 'the answer on an open connection');
+        await withStoreTimeout(this.timeoutMs, connection.ping(), 'the answer on an open connection');
         return connection;
       } catch (error) {
         connection.destroy();
@@ -165,10 +165,10 @@ export class MysqlAccount {
     // A server may default to no autocommit. Nodes would then not see the canary rows, and reads would use an old snapshot.
     const setUp = connection.query(`SET SESSION autocommit = 1${this.#limitsLockWaits ? lockWaits : ''}`);
     // If a proxy rejects this, the time-out of each statement still applies.
-    await within(this.timeoutMs, setUp, 'the session set-up').catch((error: unknown) => {
+    await withStoreTimeout(this.timeoutMs, setUp, 'the session set-up').catch((error: unknown) => {
       if (classifyStoreError(error) === 'store-timeout') throw error;
     });
-    if (this.readOnly) await within(this.timeoutMs, connection.query('SET SESSION TRANSACTION READ ONLY'), 'the session set-up');
+    if (this.readOnly) await withStoreTimeout(this.timeoutMs, connection.query('SET SESSION TRANSACTION READ ONLY'), 'the session set-up');
     return connection;
   }
 
@@ -188,6 +188,6 @@ export class MysqlAccount {
     });
     // A connection that opens after the time-out is closed.
     const discard = (): void => void opening.then((late) => late.destroy()).catch(() => undefined);
-    return within(this.timeoutMs + 500, opening, 'the connection to MySQL', discard);
+    return withStoreTimeout(this.timeoutMs + 500, opening, 'the connection to MySQL', discard);
   }
 }

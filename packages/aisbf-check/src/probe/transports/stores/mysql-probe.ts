@@ -2,10 +2,10 @@ import type { Cluster } from '../../../cluster-file/cluster.js';
 import type { Outcome, Row } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import { NeedMissing, type Tokens } from '../tokens.js';
-import { WaitingTables } from './locked-tables.js';
+import { LockedTables } from './locked-tables.js';
 import { MysqlAccount } from './mysql-account.js';
 import { storeUnanswered } from './store-outcome.js';
-import { StoreReach } from './store-reachability.js';
+import { StoreReachability } from './store-reachability.js';
 
 function cellValue(value: unknown): string | number | null {
   if (value === null || value === undefined) return null;
@@ -30,8 +30,8 @@ const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nod
 export class MysqlProbe {
   readonly #accounts = new Map<AccountName, MysqlAccount>();
   /** Reachability is a property of the server, so all accounts share it. */
-  readonly #reach = new StoreReach();
-  readonly #lockedTables = new WaitingTables();
+  readonly #reach = new StoreReachability();
+  readonly #lockedTables = new LockedTables();
 
   constructor(
     readonly cluster: Cluster,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { saidIn } from './redis-info.js';
+import { parseRedisInfo } from './redis-info.js';
 
 test('keeps the INFO fields that explain lost keys and rejected writes, and adds up both kinds of flush', () => {
   const info = [
@@ -11,5 +11,5 @@ test('keeps the INFO fields that explain lost keys and rejected writes, and adds
     'cmdstat_flushall:calls=2,usec=1',
     'cmdstat_flushdb:calls=3,usec=1',
   ];
-  expect(saidIn(info.join('\r\n'))).toEqual({ run_id: 'abc', role: 'slave', master_host: 'fd00::1', flushes: '5' });
+  expect(parseRedisInfo(info.join('\r\n'))).toEqual({ run_id: 'abc', role: 'slave', master_host: 'fd00::1', flushes: '5' });
 });

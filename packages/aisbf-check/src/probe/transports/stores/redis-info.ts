@@ -18,7 +18,7 @@ const FIELDS: readonly string[] = [
 const FLUSHES = /^cmdstat_flush(?:all|db):calls=(\d+)/gm;
 
 /** Extracts those fields from the output of INFO, and adds how often a database was flushed (`flushes`). */
-export function saidIn(info: string): Readonly<Record<string, string>> {
+export function parseRedisInfo(info: string): Readonly<Record<string, string>> {
   const lines = info.split(/\r?\n/).map((line) => line.split(':'));
   const fields = lines.flatMap(([name = '', ...value]) => (FIELDS.includes(name) ? [[name, value.join(':')] as const] : []));
   const flushes = [...info.matchAll(FLUSHES)].reduce((sum, [, calls]) => sum + Number(calls), 0);
@@ -26,7 +26,7 @@ export function saidIn(info: string): Readonly<Record<string, string>> {
 }
 
 /** Reads INFO, and adds the number of the selected database (`db`). @throws if the account may not run INFO */
-export const askRedis = async (client: Redis): Promise<Readonly<Record<string, string>>> => ({
-  ...saidIn(await client.info('all')),
+export const readRedisInfo = async (client: Redis): Promise<Readonly<Record<string, string>>> => ({
+  ...parseRedisInfo(await client.info('all')),
   db: String(client.options.db ?? 0),
 });

@@ -9,12 +9,12 @@ import { withheld } from '../../scheduler/permissions.js';
 import { NeedMissing } from '../tokens.js';
 import { countByPrefix } from './count-prefixes.js';
 import { CANARY_SECONDS, RedisWatch } from './redis-watch.js';
-import { sweep } from './scan-keys.js';
+import { scanKeys } from './scan-keys.js';
 import { classifyStoreError, hungUp, storeUnanswered, TlsMismatch } from './store-outcome.js';
-import { StoreReach } from './store-reachability.js';
+import { StoreReachability } from './store-reachability.js';
 import { addressOf, redisTls } from './store-tls.js';
 import { speaksPlainRedis, speaksTls } from './tls-or-plain.js';
-import { within } from './with-timeout.js';
+import { withStoreTimeout } from './with-timeout.js';
 
 /** A scan returns at most this many key names. */
 const MAX_KEY_NAMES = 1000;
@@ -28,7 +28,7 @@ const answered = (answer: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'ans
 /** Sends probes to the declared Redis. It reads the names and lifetimes of keys, never their values. */
 export class RedisProbe {
   #client: Promise<Redis> | undefined;
-  readonly #reach = new StoreReach();
+  readonly #reach = new StoreReachability();
   #hasTlsMismatch: Promise<boolean> | undefined;
   #watch: RedisWatch | undefined;
 
@@ -46,7 +46,7 @@ export class RedisProbe {
       this.#reach.check();
       if (op.name === 'watch') return answered(await this.#startWatch(url, op.canariesUnder ?? []));
       if (op.name === 'watched')
-        return answered(this.#watch === undefined ? {} : { watch: await this.#watch.seen(op.afterMs, this.signal) });
+        return answered(this.#watch === undefined ? {} : { watch: await this.#watch.report(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
     } catch (thrown) {
       if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
@@ -110,8 +110,8 @@ export class RedisProbe {
       return { timeMs: Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) };
     }
     const { maxScannedKeys, storeTimeoutMs } = this.cluster.limits;
-    const scanning = sweep(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
-    const { keys, truncated } = await within(4 * storeTimeoutMs, scanning, 'the sweep over the keys');
+    const scanning = scanKeys(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
+    const { keys, truncated } = await withStoreTimeout(4 * storeTimeoutMs, scanning, 'the sweep over the keys');
     if (op.name === 'count-by-prefix') {
       const like = op.like === undefined ? undefined : new RegExp(op.like);
       return { ...countByPrefix(keys, op.prefixes, like), truncated };
@@ -173,7 +173,7 @@ export class RedisProbe {
     });
     client.on('end', forget);
     try {
-      await within(storeTimeoutMs + 500, client.connect(), 'the connection to Redis', () => client.disconnect());
+      await withStoreTimeout(storeTimeoutMs + 500, client.connect(), 'the connection to Redis', () => client.disconnect());
       // A failed SELECT only emits an error event, and later reads would go to the wrong database.
       if (emittedError !== undefined) throw emittedError;
       this.#reach.reached();

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { partition } from 'es-toolkit';
 import type { Redis } from 'ioredis';
 import type { StoreWatch } from '../../../model/observation.js';
-import { wordsOf } from '../error-codes.js';
-import { OwnPauses } from './event-loop-stalls.js';
-import { askRedis } from './redis-info.js';
+import { describeThrown } from '../error-codes.js';
+import { EventLoopStalls } from './event-loop-stalls.js';
+import { readRedisInfo } from './redis-info.js';
 import { classifyStoreError } from './store-outcome.js';
-import { within } from './with-timeout.js';
+import { withStoreTimeout } from './with-timeout.js';
 
 const MIN_INTERVAL_MS = 100;
 /** The interval grows to the age of the watch divided by this number, so long runs sample less often. */
@@ -48,7 +48,7 @@ type Reply = readonly [error: Error | null, value?: unknown];
 export class RedisWatch {
   readonly #began = performance.now();
   readonly #stop = new AbortController();
-  readonly #stalls = new OwnPauses();
+  readonly #stalls = new EventLoopStalls();
   readonly #tookMs: number[] = [];
   readonly #late: StoreWatch['late'][number][] = [];
   readonly #samples: Sample[] = [];
@@ -97,7 +97,7 @@ export class RedisWatch {
   }
 
   /** Returns the measurements so far. It first waits until `afterMs` have passed since the previous call. */
-  async seen(afterMs: number, signal: AbortSignal): Promise<StoreWatch> {
+  async report(afterMs: number, signal: AbortSignal): Promise<StoreWatch> {
     const waitMs = this.#lastReportMs + afterMs - this.#age();
     if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
     this.#lastReportMs = this.#age();
@@ -130,10 +130,10 @@ export class RedisWatch {
     try {
       if ([...this.#canaries, this.#scratch].every((canary) => canary?.writtenMs === undefined)) return undefined;
       if (this.#client === undefined || this.#client.status === 'end') this.#client = await this.connect();
-      await within(this.timeoutMs, this.#client.del(...this.canaryKeys), 'deleting the canary keys');
+      await withStoreTimeout(this.timeoutMs, this.#client.del(...this.canaryKeys), 'deleting the canary keys');
       return undefined;
     } catch (error) {
-      return wordsOf(error);
+      return describeThrown(error);
     } finally {
       this.#client?.disconnect();
     }
@@ -192,12 +192,12 @@ export class RedisWatch {
   #recordNoReply(error: unknown): void {
     const errorClass = classifyStoreError(error);
     if (errorClass === 'store-timeout') {
-      this.#recordLatency(this.#age() - this.timeoutMs, this.timeoutMs, this.#stalls.take());
+      this.#recordLatency(this.#age() - this.timeoutMs, this.timeoutMs, this.#stalls.takeLongestMs());
       return;
     }
     if (errorClass === 'observer') return;
     this.#lostConnections++;
-    if (this.#connectionErrors.size < MAX_ERROR_MESSAGES) this.#connectionErrors.add(wordsOf(error));
+    if (this.#connectionErrors.size < MAX_ERROR_MESSAGES) this.#connectionErrors.add(describeThrown(error));
   }
 
   /** Makes one round trip, and returns the errors among its replies. @throws if no reply came */
@@ -206,14 +206,14 @@ export class RedisWatch {
     const pipeline = client.pipeline().ping();
     for (const { key } of toWrite) pipeline.set(key, 'canary of aisbf-check', 'EX', CANARY_SECONDS);
     for (const { key } of toFind) pipeline.ttl(key);
-    this.#stalls.take();
+    this.#stalls.takeLongestMs();
     const sentMs = this.#age();
-    const replies: readonly Reply[] = (await within(this.timeoutMs, pipeline.exec(), 'a look at Redis')) ?? [];
+    const replies: readonly Reply[] = (await withStoreTimeout(this.timeoutMs, pipeline.exec(), 'a look at Redis')) ?? [];
     const tookMs = this.#age() - sentMs;
     const [ping, ...others] = replies;
     const lost = replies.find(([error]) => error !== null && ['store-timeout', 'store-refused'].includes(classifyStoreError(error)))?.[0];
     if (lost) throw lost;
-    this.#recordLatency(sentMs, tookMs, this.#stalls.take());
+    this.#recordLatency(sentMs, tookMs, this.#stalls.takeLongestMs());
     // A server that cannot save to disk rejects PING as well.
     if (ping?.[0]) this.#recordRejection(ping[0], 'PING');
     for (const [index, canary] of toWrite.entries()) this.#recordWrite(canary, others[index]?.[0] ?? undefined);
@@ -251,13 +251,13 @@ export class RedisWatch {
       this.#denied.add(command);
       return false;
     }
-    if (this.#errorMessages.size < MAX_ERROR_MESSAGES) this.#errorMessages.add(wordsOf(error));
+    if (this.#errorMessages.size < MAX_ERROR_MESSAGES) this.#errorMessages.add(describeThrown(error));
     return true;
   }
 
   async #readInfo(): Promise<Readonly<Record<string, string>> | undefined> {
     try {
-      return this.#client === undefined ? undefined : await askRedis(this.#client);
+      return this.#client === undefined ? undefined : await readRedisInfo(this.#client);
     } catch (error) {
       if (error instanceof Error && classifyStoreError(error) === 'store-denied') this.#denied.add('INFO');
       return undefined;

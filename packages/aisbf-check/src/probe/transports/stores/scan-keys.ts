@@ -6,7 +6,7 @@ const BATCH_SIZE = 500;
  * Lists the Redis keys that match `pattern` (by default all) with SCAN. It examines about `maxKeys` keys, and sets `truncated` if there
  * are more. A key that SCAN returns twice counts once.
  */
-export async function sweep(
+export async function scanKeys(
   client: Redis,
   pattern: string | undefined,
   maxKeys: number,

@@ -1,6 +1,6 @@
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
-import { codesOf, isObserversFault, TLS_CODE, wordsOf } from '../error-codes.js';
+import { codesOf, describeThrown, isLocalFailure, TLS_CODE } from '../error-codes.js';
 
 /** The store did not respond within this tool's time-out. */
 export class StoreTimeout extends Error {
@@ -12,7 +12,7 @@ export class StoreLocked extends Error {
   override readonly name = 'StoreLocked';
 
   constructor(cause: Error) {
-    super(`known to be locked, not tried again: ${wordsOf(cause)}`, { cause });
+    super(`known to be locked, not tried again: ${describeThrown(cause)}`, { cause });
   }
 }
 
@@ -103,7 +103,7 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
   if (thrown instanceof StoreTimeout) return 'store-timeout';
   if (thrown instanceof TlsMismatch) return 'store-tls';
   if (thrown instanceof StoreLocked) return 'store-locked';
-  if (isObserversFault(thrown)) return 'observer';
+  if (isLocalFailure(thrown)) return 'observer';
   const byNumber = CLASS_OF_NUMBER.get(numberOf(thrown));
   if (byNumber !== undefined) return byNumber;
   const codes = codesOf(thrown);
@@ -124,7 +124,7 @@ export const hungUp = (thrown: unknown): boolean =>
 export const storeUnanswered = (thrown: unknown, setting: string): Outcome => ({
   kind: 'unanswered',
   class: classifyStoreError(thrown),
-  message: wordsOf(thrown),
+  message: describeThrown(thrown),
   // Errors of the operating system have negative numbers.
   ...(numberOf(thrown) > 0 ? { errorNumber: numberOf(thrown) } : {}),
   setting,

@@ -1,8 +1,8 @@
-import { wordsOf } from '../error-codes.js';
+import { describeThrown } from '../error-codes.js';
 import { classifyStoreError, StoreTimeout } from './store-outcome.js';
 
 /** Remembers that connecting to MySQL or Redis timed out, so that later requests fail at once instead of waiting again. */
-export class StoreReach {
+export class StoreReachability {
   #reached = false;
   #timeout: StoreTimeout | undefined;
 
@@ -14,7 +14,7 @@ export class StoreReach {
   /** Records a failed connection. Only a time-out is remembered, because a refusal costs no time. */
   failed(error: unknown): void {
     if (this.#reached || classifyStoreError(error) !== 'store-timeout') return;
-    this.#timeout ??= new StoreTimeout(`known unreachable, not probed again: ${wordsOf(error)}`, { cause: error });
+    this.#timeout ??= new StoreTimeout(`known unreachable, not probed again: ${describeThrown(error)}`, { cause: error });
   }
 
   /** @throws {StoreTimeout} if connecting has timed out and has never succeeded */

@@ -2,7 +2,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import type { Tls } from '../../../cluster-file/cluster.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
-import { wordsOf } from '../error-codes.js';
+import { describeThrown } from '../error-codes.js';
 import { sentServerName } from '../http/server-name.js';
 import { type TlsFiles, tlsOptions } from '../http/tls-options.js';
 import { TlsMismatch } from './store-outcome.js';
@@ -23,7 +23,7 @@ async function filesOf(tls: Tls): Promise<TlsFiles> {
   try {
     return await tlsOptions(tls);
   } catch (cause) {
-    throw new TlsMismatch(`a file of the TLS settings cannot be read: ${wordsOf(cause)}`, cause);
+    throw new TlsMismatch(`a file of the TLS settings cannot be read: ${describeThrown(cause)}`, cause);
   }
 }
 

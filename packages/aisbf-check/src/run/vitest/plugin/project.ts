@@ -59,7 +59,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
 
   function handleRequest(request: WorkerRequest): Promise<Reply> {
     runner ??= startRunner();
-    return runner.ask(request);
+    return runner.request(request);
   }
 
   function endRun(): void {

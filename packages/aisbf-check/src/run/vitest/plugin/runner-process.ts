@@ -34,7 +34,7 @@ export class RunnerProcess {
   }
 
   /** Queues a request behind the earlier ones. If the run could not start, every request gets that error. */
-  ask(request: WorkerRequest): Promise<Reply> {
+  request(request: WorkerRequest): Promise<Reply> {
     const reply = this.#lastReply.then(async () => {
       const started = await this.started;
       return started.type === 'error' ? started : this.#send(request);

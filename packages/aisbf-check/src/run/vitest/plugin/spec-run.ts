@@ -13,7 +13,7 @@ import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
 import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
-import { named } from '../suite-plan.js';
+import { findByIdOrThrow } from '../suite-plan.js';
 import type { FindingTest, Retry, TestOutcome } from '../test-outcome.js';
 import type { FileTests, RunJob } from './protocol.js';
 import { type ListedSpec, listSpecs, selectTests } from './selected-tests.js';
@@ -30,7 +30,7 @@ const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tes
 
 /** Narrows the run to the selected tests. The extra checks of the plugin's options are included only if all specs are selected. */
 function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: readonly ListedSpec[], { options }: RunJob): Selected {
-  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => named('check', id, checks));
+  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
   const isFullRun = countTests(selected) === countTests(all);
   const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const included = checks.flatMap((check) =>
