@@ -4,7 +4,7 @@ import { clusterText } from '../../packages/aisbf-check/src/cli/init/cluster-tex
 import { Cancelled, type Dialog } from '../../packages/aisbf-check/src/cli/init/dialog.js';
 import { createDiscovery } from '../../packages/aisbf-check/src/cli/init/discovery/discover-cluster.js';
 import { draftProblem } from '../../packages/aisbf-check/src/cli/init/draft-cluster.js';
-import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/journey.js';
+import { runInitDialog } from '../../packages/aisbf-check/src/cli/init/run-dialog.js';
 import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import type { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
+import type { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';
 import { install } from './install.js';

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import { ReusableLab } from '../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';
 import { Injector } from './injector.js';

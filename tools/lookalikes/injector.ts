@@ -1,6 +1,6 @@
 import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { repeatInBackground } from '../../packages/lab/src/faults/again-and-again.js';
+import { repeatInBackground } from '../../packages/lab/src/faults/repeat-in-background.js';
 import type { ClusterDocument } from '../../packages/lab/src/files/cluster-document.js';
 import type { NodeSetup } from '../../packages/lab/src/files/node-files.js';
 import type { Lab } from '../../packages/lab/src/lab.js';

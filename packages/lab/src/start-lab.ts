@@ -17,7 +17,7 @@ import type { NodeKind } from './nodes/node-kind.js';
 import { realKind } from './nodes/real-kind.js';
 import { omitUndefined } from './omit-undefined.js';
 import { proveStarted } from './ready.js';
-import { randomizeNames } from './spec/disguise.js';
+import { randomizeNames } from './spec/randomize-names.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrow } from './spec/narrow.js';
 import type { LabSpec } from './spec/spec.js';

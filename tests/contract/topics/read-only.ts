@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seen } from '../../../packages/fake-aisbf/src/conformance/ask-node.js';
+import { seen } from '../../../packages/fake-aisbf/src/conformance/node-client.js';
 import { behaviours } from '../../../packages/fake-aisbf/src/conformance/registry.js';
 import { knownReleases, type Release } from '../../../packages/fake-aisbf/src/conformance/releases.js';
 import { likest, look } from '../../../packages/fake-aisbf/src/conformance/verify.js';

@@ -3,7 +3,7 @@ import { partition } from 'es-toolkit';
 import { describe, expect, test } from 'vitest';
 import { chooseRecords } from '../../../tools/corpus/choose.js';
 import { readPacks } from '../../../tools/corpus/store.js';
-import { firstWordOf } from '../../../tools/first-word/first-word.js';
+import { firstWordOf } from '../../../tools/first-finding/first-finding.js';
 import { drawSample, takesAllCases } from '../../support/sample.js';
 
 const packs = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'));

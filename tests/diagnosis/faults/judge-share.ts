@@ -1,5 +1,5 @@
 import { afterAll, afterEach, describe, it } from 'vitest';
-import { ReusableLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { expectDiagnosed } from '../../support/with-fault.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
 import { shareOfFaultCases } from './fault-cases.js';

@@ -8,7 +8,7 @@ import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js
 import { shellQuote } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
-import { ReusableLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { ReusableLab } from '../../../packages/lab/src/score/reusable-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { drawSample, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';

@@ -10,7 +10,7 @@ test('a record stays queued if a credentials file is missing, but a deleted reco
   using store = new HistoryStore(':memory:');
   const files = [await workspace.write('kept.ndjson', '{}'), 'deleted.ndjson'];
   const bucket = { put: () => access(join(workspace.folder, 'web-identity-token')) };
-  const upload = { folder: workspace.folder, files, place: { bucket: 'records', prefix: '' } };
+  const upload = { folder: workspace.folder, files, location: { bucket: 'records', prefix: '' } };
   await uploadRecords(upload, bucket, store, { stderr: { write: () => true } });
   expect(store.uploads('s3://records/')).toEqual(['kept.ndjson']);
 });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { retry } from 'es-toolkit';
-import { deleteRedisKeys } from '../../../packages/lab/src/faults/forget-keys.js';
+import { deleteRedisKeys } from '../../../packages/lab/src/faults/delete-redis-keys.js';
 import { keysWrittenBy } from '../../../packages/lab/src/faults/observe/response-keys.js';
 import type { Lab, Proof } from '../../../packages/lab/src/lab.js';
 import { startRedis } from '../../../packages/lab/src/stores/redis.js';

@@ -16,9 +16,9 @@ export {
   type RedisQuestion,
   type SqlQuestion,
   type VerdictCode,
-} from '../compat/questions.js';
+} from '../compat/deprecated-aliases.js';
 export { type Settled, settle } from '../compat/settle.js';
-export { defineCheck } from '../compat/todays-check.js';
+export { defineCheck } from '../compat/current-check.js';
 export { httpResponseOf, responseView } from '../contracts/http-response.js';
 export { type CaseId, type CaseId as CellId, caseId, caseId as cellId } from '../model/case-id.js';
 export { type KeyParts, requestKey } from '../model/key.js';

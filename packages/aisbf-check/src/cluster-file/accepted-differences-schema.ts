@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { COMPARED_TOPICS } from '../model/configuration-snapshot.js';
-import { text } from './leaves.js';
+import { text } from './value-schemas.js';
 
 /** YAML reads a weight without quotes as a number. */
 const value = z.exactOptional(z.union([z.string(), z.number()]).transform(String));

@@ -15,7 +15,7 @@ import {
   regularExpression,
   request,
   text,
-} from './leaves.js';
+} from './value-schemas.js';
 import { notifySchema } from './notify-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import type { ValueSources } from './value-sources.js';

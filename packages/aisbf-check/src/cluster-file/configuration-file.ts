@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { z } from 'zod';
-import { type ExternalValueSchemas, externalValueSchemas } from './leaves.js';
+import { type ExternalValueSchemas, externalValueSchemas } from './value-schemas.js';
 import { notifySchema } from './notify-schema.js';
 import { ClusterFileError, describeProblems } from './problem.js';
 import { problemsIn } from './problems-in.js';

@@ -1,7 +1,7 @@
 import { unescape as decoded } from 'node:querystring';
 import type { z } from 'zod';
 import type { ClusterSchema } from './cluster-schema.js';
-import { unquoted } from './typed-signs.js';
+import { unquoted } from './typing-mistakes.js';
 import type { Path } from './yaml-source.js';
 import type { ValidationError } from './zod-problems.js';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type ExternalValueSchemas, positive, text } from './leaves.js';
+import { type ExternalValueSchemas, positive, text } from './value-schemas.js';
 
 const optional = z.exactOptional;
 

@@ -1,4 +1,4 @@
-import { unquoted, withoutInvisible } from './typed-signs.js';
+import { unquoted, withoutInvisible } from './typing-mistakes.js';
 
 /** Removes the quotes, spaces and invisible characters that shells, editors and `docker run --env-file` leave around a token or a URL. */
 export const bareValue = (text: string): string => unquoted(withoutInvisible(text).trim()).trim();

@@ -1,7 +1,7 @@
 import { type Document, isMap, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
 import { UNDECODED } from './decode-text.js';
 import type { Problem } from './problem.js';
-import { asPlainYaml, findTypingMistake, isInTypedQuotes, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typed-signs.js';
+import { asPlainYaml, findTypingMistake, isInTypedQuotes, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typing-mistakes.js';
 import { expandedSizeProblem, yamlLimitProblem } from './yaml-limits.js';
 import { type Path, YamlTree } from './yaml-tree.js';
 

@@ -4,7 +4,7 @@ import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
 import { meaningOf } from './meaning.js';
 import { isMadeByGateway } from './node-grammar.js';
-import { responseMessageOf } from './response-words.js';
+import { responseMessageOf } from './response-message.js';
 import { STORE_ERROR } from './store-errors.js';
 
 /** The component that produced a response. The diagnosis uses it to attribute an error to the right component. */

@@ -6,7 +6,7 @@ import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
 import { meaningOf, meaningOfStream } from './meaning.js';
 import { refusalOf } from './refusals.js';
-import { responseMessageOf } from './response-words.js';
+import { responseMessageOf } from './response-message.js';
 import { mysqlErrorNumberIn } from './store-errors.js';
 
 /** The interpretation of a response: which component produced it, and what it says. */

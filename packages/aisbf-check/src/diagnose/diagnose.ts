@@ -13,7 +13,7 @@ import { withQuotedError } from './describe/quoted-error.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
-import { withPattern } from './facts/shown-patterns.js';
+import { withPattern } from './facts/failure-patterns.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
 import { attributionsOf } from './locate/cases/remainder.js';

@@ -1,5 +1,5 @@
 import type { Check, CheckContext } from '../checks/core/check.js';
-import { replay } from '../checks/core/drive.js';
+import { replay } from '../checks/core/check-driver.js';
 import { contextAgain, isRepeat, judgeAgain } from '../checks/core/judge-again.js';
 import type { Responses } from '../checks/core/judging.js';
 import { notSent } from '../checks/core/not-sent.js';

@@ -12,7 +12,7 @@ import {
   type RunRecord,
   type RunStarted,
 } from './events.js';
-import { migrateObservation } from './in-todays-words.js';
+import { migrateObservation } from './migrate-observation.js';
 import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
 import { messageOf, RecordError } from './record-error.js';

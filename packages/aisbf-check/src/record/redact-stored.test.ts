@@ -11,7 +11,7 @@ import type { ProbeRequest, ReadRequest } from '../model/probe-request.js';
 import { bracketKey } from '../model/series-key.js';
 import { assess } from '../run/assess.js';
 import type { RunRecord } from './events.js';
-import { titleOf } from './in-todays-words.js';
+import { titleOf } from './migrate-observation.js';
 import { recordOf } from './reader.js';
 import { runEvents } from './run-events.js';
 

@@ -5,7 +5,7 @@ import type { BracketRequest, ProbeRequest, ReadRequest, RedisRequest } from '..
 import { bracketKey } from '../model/series-key.js';
 import type { Json, TestResult } from '../model/test-result.js';
 import type { RunEvent } from './events.js';
-import { titleOf } from './in-todays-words.js';
+import { titleOf } from './migrate-observation.js';
 import type { Redactor } from './redact.js';
 import { redactOutcome } from './redact-outcome.js';
 

@@ -3,7 +3,7 @@ import { curlOf } from '../diagnose/describe/curl.js';
 import { redisCommandOf, statementOf } from '../diagnose/describe/store-commands.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
-import { opensslCommandOf } from './handshake.js';
+import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
 /** Returns the cluster as seen from the test case's vantage point, because each vantage point has its own addresses. */

@@ -3,7 +3,7 @@ import type { Comparison } from '../changes/against/comparison.js';
 import { comparisonFindings } from '../changes/against/findings.js';
 import type { Check } from '../checks/core/check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
-import { toCurrentCheck } from '../compat/todays-check.js';
+import { toCurrentCheck } from '../compat/current-check.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';

@@ -8,7 +8,7 @@ import { loadCluster } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
 import { withProxy } from '../cluster-file/with-proxy.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
-import { toCurrentCheck } from '../compat/todays-check.js';
+import { toCurrentCheck } from '../compat/current-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
@@ -24,10 +24,10 @@ import type { ShardOf } from '../probe/shard.js';
 import type { FailedCall } from '../probe/targets/provider-guard.js';
 import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
-import { BestEffortRecord } from '../record/kept-record.js';
+import { BestEffortRecord } from '../record/best-effort-record.js';
 import type { Assessment } from '../report/assessment.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
-import { reusableResults } from './green-results.js';
+import { reusableResults } from './reusable-results.js';
 
 export interface RunChecksOptions {
   /** A loaded cluster, or the path of a cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml` in the current folder. */

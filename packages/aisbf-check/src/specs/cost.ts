@@ -2,7 +2,7 @@ import type { Cost, CostPart } from '../checks/core/check.js';
 import { chats, reads } from '../checks/core/cost-parts.js';
 import { nodesBehind, probedNodes } from '../checks/core/nodes.js';
 import { harmKind } from '../checks/probes/chat.js';
-import { MAX_MEMBERS, readsBeforeChat, usualControls } from '../checks/scenarios/chat-cells.js';
+import { MAX_MEMBERS, readsBeforeChat, usualControls } from '../checks/scenarios/chat-cases.js';
 import type { Destination } from '../model/probe-request.js';
 import type { SpecStep } from '../model/spec.js';
 import { allStepsOf } from './permissions.js';

@@ -1,5 +1,5 @@
 import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { CheckDriver } from '../../src/checks/core/drive.js';
+import { CheckDriver } from '../../src/checks/core/check-driver.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Responses } from '../../src/checks/core/judging.js';
 import { notSent } from '../../src/checks/core/not-sent.js';

@@ -1,4 +1,4 @@
-import { type Node, responseOf } from './ask-node.js';
+import { type Node, responseOf } from './node-client.js';
 import type { Behaviour } from './behaviour.js';
 import type { Sight } from './verify.js';
 

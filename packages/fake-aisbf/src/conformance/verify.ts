@@ -1,4 +1,4 @@
-import { hasCredentialsFor, type Node, responseOf } from './ask-node.js';
+import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Asker, Behaviour } from './behaviour.js';
 import type { Release } from './releases.js';
 

@@ -1,4 +1,4 @@
-import { clearResponseCaches } from '../faults/forget-keys.js';
+import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { clearProviderCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';

@@ -12,7 +12,7 @@ import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { LabImages } from './images.js';
-import type { ContainerContext } from './surroundings.js';
+import type { ContainerContext } from './container-context.js';
 
 export interface BalancerContainerOptions {
   readonly image: LabImages['balancer'];

@@ -18,7 +18,7 @@ import { startMysqlContainer } from './mysql-container.js';
 import { makeNetwork } from './networks.js';
 import { startRedisContainer } from './redis-container.js';
 import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
-import { setUpDockerNode } from './surround-node.js';
+import { setUpDockerNode } from './set-up-docker-node.js';
 
 /**
  * The name of the shared network. Docker publishes a container's ports through the network whose name sorts first. For a node that is its

@@ -10,7 +10,7 @@ import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { LabNetwork } from './networks.js';
-import type { ContainerContext } from './surroundings.js';
+import type { ContainerContext } from './container-context.js';
 
 /** Where a node listens in its container. */
 export const NODE_PORT = 8080;

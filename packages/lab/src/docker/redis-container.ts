@@ -3,7 +3,7 @@ import { sendRedis } from '../stores/redis-commands.js';
 import { storeSettings } from './settings.js';
 import { type StoreContainer, startStore } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
-import type { ContainerComponent, ContainerContext } from './surroundings.js';
+import type { ContainerComponent, ContainerContext } from './container-context.js';
 
 const READY_TIMEOUT_MS = 30_000;
 

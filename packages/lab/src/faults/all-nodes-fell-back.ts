@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './fell-back.js';
+import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
 import { proveUsesSqlite } from './observe/on-sqlite.js';
 
 /**

@@ -1,4 +1,4 @@
-import { cachingHop } from '../net/keeping-hop.js';
+import { cachingHop } from '../net/caching-hop.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';

@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { deleteRedisKeys } from './forget-keys.js';
+import { deleteRedisKeys } from './delete-redis-keys.js';
 import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
 import { withResponsePrefix } from './setup-edits.js';
 

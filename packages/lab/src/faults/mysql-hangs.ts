@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
-import { sendsAnyData } from './observe/speaks.js';
+import { sendsAnyData } from './observe/sends-any-data.js';
 import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;

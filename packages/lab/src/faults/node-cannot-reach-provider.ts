@@ -1,7 +1,7 @@
 import { providerOf } from '../spec/spec.js';
 import { defineFault, splitNodeProviderTarget } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { differsFromSomeNode } from './observe/set-apart.js';
+import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 import { listens } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 

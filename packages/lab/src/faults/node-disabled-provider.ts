@@ -4,7 +4,7 @@ import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
 import { defineFault, splitNodeProviderTarget } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { differsFromSomeNode } from './observe/set-apart.js';
+import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 
 const COOLDOWN_SECONDS = 3600;
 

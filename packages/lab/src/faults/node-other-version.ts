@@ -2,7 +2,7 @@ import { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { differsFromSomeNode } from './observe/set-apart.js';
+import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);

@@ -3,7 +3,7 @@ import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { readNodeFile } from './observe/files.js';
-import { differsFromSomeNode } from './observe/set-apart.js';
+import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 
 /** The limit is so low that a handful of requests from one client exceeds it. */
 const REQUESTS_PER_MINUTE = 3;

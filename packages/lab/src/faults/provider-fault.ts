@@ -7,7 +7,7 @@ import type { LabSpec } from '../spec/spec.js';
 import { providerOf } from '../spec/spec.js';
 import { defineFault, type Fault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
-import { countNodesWithFallback } from './observe/covered.js';
+import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { withoutFallbackFor } from './setup-edits.js';
 
 /** Sends a chat directly to a provider, in its own protocol and bypassing the nodes. Returns undefined if it fails or times out. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { type BackgroundTask, repeatInBackground } from './again-and-again.js';
+import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 

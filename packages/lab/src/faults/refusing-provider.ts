@@ -1,7 +1,7 @@
 import type { Expected } from '../lab.js';
 import { defineFault, type Fault, type FaultRecord } from './define-fault.js';
 import { suspect } from './expect.js';
-import { countNodesWithFallback } from './observe/covered.js';
+import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { listens } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 

@@ -13,7 +13,7 @@ import { startMariadb } from '../stores/mariadb.js';
 import { startRedis } from '../stores/redis.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
-import { setUpNativeNode } from './native-surroundings.js';
+import { setUpNativeNode } from './set-up-native-node.js';
 
 const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
 

@@ -4,7 +4,7 @@ import type { Lab } from '../lab.js';
 import type { EngineName, LabOptions, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { checkLab } from '../score/diagnose-lab.js';
-import { ReusableLab } from '../score/standing-lab.js';
+import { ReusableLab } from '../score/reusable-lab.js';
 import { type Candidate, candidatesFor, type RecordedSymptoms } from './candidates.js';
 import { findingsOf } from './findings-of.js';
 import { differencesOf, type Likeness, likenessOf } from './likeness.js';

@@ -7,7 +7,7 @@ import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 import { notTried, scoreFault } from './score-fault.js';
 import { scoreHealthy } from './score-healthy.js';
-import { ReusableLab } from './standing-lab.js';
+import { ReusableLab } from './reusable-lab.js';
 
 export interface Score {
   readonly faults: readonly FaultOutcome[];

@@ -1,6 +1,6 @@
 import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-check';
 import { type JudgedComponent, judgeComponent } from './judge-component.js';
-import { readStoredFaults, type StoredFault } from './kept-faults.js';
+import { readStoredFaults, type StoredFault } from './stored-faults.js';
 
 /** The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates. */
 export interface UnforeseenOutcome extends JudgedComponent {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { specFor } from '../start-lab.js';
-import { randomizeNames } from './disguise.js';
+import { randomizeNames } from './randomize-names.js';
 import { labSpec } from './lab-spec.js';
 
 const spec = labSpec({ nodes: 3 });

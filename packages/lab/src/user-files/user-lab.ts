@@ -1,7 +1,7 @@
 import type { Cluster } from 'aisbf-check';
 import type { LabOptions } from '../lab-options.js';
 import { declaredShape } from './declared-shape.js';
-import { expectedResponses } from './expected-answers.js';
+import { expectedResponses } from './expected-responses.js';
 
 export interface PlannedLab {
   readonly options: LabOptions;

@@ -15,9 +15,9 @@ import { learnAddresses } from '../history/learn-addresses.js';
 import { HistoryStore } from '../history/store.js';
 import { downloadLatest } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
-import { parseS3Location } from '../storage/s3-place.js';
+import { parseS3Location } from '../storage/s3-location.js';
 import { uploadRecords } from '../storage/upload-records.js';
-import { bestEffort } from './beside.js';
+import { bestEffort } from './best-effort.js';
 import type { FleetOptions } from './fleet-options.js';
 
 const DEFAULT_COLUMNS = 100;

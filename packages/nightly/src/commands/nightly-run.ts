@@ -13,7 +13,7 @@ import { subjectOfRun } from '../history/series.js';
 import { HistoryStore } from '../history/store.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
-import { bestEffort } from './beside.js';
+import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
 const historyFile = (record: string): string => join(dirname(record), 'history.sqlite');

@@ -1,6 +1,6 @@
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Option } from 'commander';
-import { parseS3Location, type S3Location } from '../storage/s3-place.js';
+import { parseS3Location, type S3Location } from '../storage/s3-location.js';
 
 /** The S3 location to which run records are uploaded. */
 export interface UploadOptions {

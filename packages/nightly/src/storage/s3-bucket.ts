@@ -1,7 +1,7 @@
 import type { S3Client as Client, S3ClientConfig } from '@aws-sdk/client-s3';
 import { NotInstalled } from 'aisbf-check/commands';
 import { proxyAgents } from 'aisbf-check/runs';
-import type { S3Location } from './s3-place.js';
+import type { S3Location } from './s3-location.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -5,7 +5,7 @@ import { type Io, plural } from 'aisbf-check/commands';
 import { causeAndAdvice, ServiceError } from 'aisbf-check/runs';
 import type { HistoryStore } from '../history/store.js';
 import type { S3Bucket } from './s3-bucket.js';
-import { formatS3Location, type S3Location } from './s3-place.js';
+import { formatS3Location, type S3Location } from './s3-location.js';
 
 /** Run records to upload, and their destination. */
 export interface Upload {

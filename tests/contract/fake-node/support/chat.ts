@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { recordResponseTo } from '../../../../packages/fake-aisbf/src/recorder/ask.js';
+import { recordResponseTo } from '../../../../packages/fake-aisbf/src/recorder/record-response.js';
 import type { Bearer, RecordedResponse } from '../../../../packages/fake-aisbf/src/recorder/recording.js';
 import { chat, get } from '../../../../packages/fake-aisbf/src/recorder/rows.js';
 import type { RunningNode } from './cluster.js';

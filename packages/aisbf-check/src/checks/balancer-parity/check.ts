@@ -3,7 +3,7 @@ import { noneDeclared } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
 import { notApplicable, undeclared, withData } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { areValidatedInFront } from '../scenarios/application-roots.js';
+import { areValidatedInFront } from '../scenarios/closed-root.js';
 import { balancerRoots, directRoots } from '../scenarios/balancer-roots.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery } from '../scenarios/delivery.js';
 import { freshClientRoots } from '../scenarios/fresh-clients.js';

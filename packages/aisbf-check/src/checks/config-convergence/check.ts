@@ -11,8 +11,8 @@ import { type ChangeRules, judgeChanges } from '../scenarios/changes.js';
 import { whyChangesAreForbidden } from '../scenarios/convergence.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
 import type { ConfigConvergenceKind } from './kind.js';
-import { judgeLostChange } from './lost.js';
-import { type DashboardUser, dashboardTestUser } from './person.js';
+import { judgeLostChange } from './lost-change.js';
+import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
 import { MAX_ANCHORS, savesOf } from './saves.js';
 import { maxSeriesRequests } from './series.js';
 

@@ -6,7 +6,7 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
-import { type DashboardUser, leftoversRequest } from './person.js';
+import { type DashboardUser, leftoversRequest } from './dashboard-user.js';
 import { type SaveSeries, saveSeries } from './series.js';
 
 /** An anchor is the node on whose dashboard the change is made. At most this many are tried until a change reaches the database. */

@@ -8,7 +8,7 @@ import { reloadRequest, removeRotation, saveRotation } from '../probes/dashboard
 import { asIdentity, getRequest, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
 import { convergenceWindowMs } from '../scenarios/convergence.js';
-import { type DashboardUser, MAX_LEFTOVERS, OWNED_BY_USER_SQL, TEST_ROTATION_PREFIX } from './person.js';
+import { type DashboardUser, MAX_LEFTOVERS, OWNED_BY_USER_SQL, TEST_ROTATION_PREFIX } from './dashboard-user.js';
 
 type ChangeName = 'saved' | 'removed';
 

@@ -4,7 +4,7 @@ import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import type { Check } from './check.js';
-import { replay } from './drive.js';
+import { replay } from './check-driver.js';
 import { contextAgain, isRepeat, judgeAgain } from './judge-again.js';
 import { type Judging, observe } from './judging.js';
 

@@ -3,7 +3,7 @@ import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
-import { withheldIfColumnsMissing } from './as-asked-today.js';
+import { withheldIfColumnsMissing } from './missing-stored-columns.js';
 
 /** The outcomes of the probes that the run has sent so far. */
 export interface Responses {

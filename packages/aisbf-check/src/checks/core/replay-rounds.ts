@@ -1,6 +1,6 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { CheckDriver } from './drive.js';
+import { CheckDriver } from './check-driver.js';
 import type { Judging, Responses } from './judging.js';
 import { notSent } from './not-sent.js';
 

@@ -1,5 +1,5 @@
 import type { CheckContext } from './check.js';
-import { replay } from './drive.js';
+import { replay } from './check-driver.js';
 import { afterAll, type Judging, type Responses } from './judging.js';
 import { notSent } from './not-sent.js';
 import { shared } from './shared.js';

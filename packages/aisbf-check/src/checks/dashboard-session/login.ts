@@ -5,7 +5,7 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { loginRequest } from '../probes/dashboard.js';
-import { sendUnlessRateLimited } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import type { DashboardSessionKind } from './kind.js';
 

@@ -6,7 +6,7 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { sessionRequest } from '../probes/dashboard.js';
-import { sendUnlessRateLimited } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
 
 /** An anchor is a node whose session is presented to all nodes. 3 are enough for a majority and keep the number of requests linear. */

@@ -5,7 +5,7 @@ import { noneDeclared } from '../core/declare.js';
 import type { Judging } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../core/results.js';
-import { chatCost } from '../scenarios/chat-cells.js';
+import { chatCost } from '../scenarios/chat-cases.js';
 import { routeChat, subjectOf } from '../scenarios/route-chat.js';
 import { responseKeys } from './cached-response.js';
 import { CONFIRMATION_ROUNDS, chatAgain, confirmRepeats, hidesRepeats, servedFromCache } from './confirm-repeats.js';

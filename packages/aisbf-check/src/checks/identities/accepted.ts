@@ -5,7 +5,7 @@ import { type Judging, resultOf } from '../core/judging.js';
 import { jsonOf } from '../core/responses.js';
 import { fail, needMissing, pass, withData } from '../core/results.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../probes/http.js';
-import { sendUnlessRateLimited } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import type { IdentitiesKind } from './kind.js';
 
 function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judging<TestResult<IdentitiesKind>> {

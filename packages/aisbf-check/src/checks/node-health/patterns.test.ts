@@ -5,7 +5,7 @@ import { exchangeOf } from '../../contracts/exchange.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import { slownessOf } from '../../patterns/slowness.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
-import { overloadRejectionsOf } from './at-once.js';
+import { overloadRejectionsOf } from './overload.js';
 import { isUnsettled, outagesOf } from './outages.js';
 import { responseSizesOf, stalledOf } from './sizes.js';
 import { slowTransferOf } from './transfer.js';

@@ -14,7 +14,7 @@ import { bodyOf } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import { maxRepeatedCalls, repeatCalls } from '../scenarios/repeated-calls.js';
 import { maxRepeatedReads, repeatFailed } from '../scenarios/repeated-reads.js';
-import { overloadRejectionsOf } from './at-once.js';
+import { overloadRejectionsOf } from './overload.js';
 import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
 import type { NodeHealthKind } from './kind.js';
 import { judgeLinks } from './links.js';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
-import { toCurrentCheck } from '../../compat/todays-check.js';
+import { toCurrentCheck } from '../../compat/current-check.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Check } from '../core/check.js';
 import { allChecks } from '../registry.js';

@@ -3,7 +3,7 @@ import { context } from '../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
 import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { replay } from '../core/drive.js';
+import { replay } from '../core/check-driver.js';
 import { notSent } from '../core/not-sent.js';
 import { findStrayReader } from './stray-reader.js';
 

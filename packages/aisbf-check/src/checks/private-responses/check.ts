@@ -6,7 +6,7 @@ import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { judgePart } from './judge-part.js';
 import type { PrivateResponsesKind } from './kind.js';
 import { protectedPathRound, sendingOrderOf } from './rounds.js';
-import { protectedPaths } from './subjects.js';
+import { protectedPaths } from './protected-paths.js';
 
 const CHECK = 'private-responses';
 const entry = 'balancer' as const;

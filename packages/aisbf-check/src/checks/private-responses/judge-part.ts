@@ -14,7 +14,7 @@ import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { holdsContent, successesIn } from './content.js';
 import type { PrivateResponsesKind } from './kind.js';
 import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
-import { type ProtectedPath, protectedPaths } from './subjects.js';
+import { type ProtectedPath, protectedPaths } from './protected-paths.js';
 
 type Result = TestResult<PrivateResponsesKind>;
 

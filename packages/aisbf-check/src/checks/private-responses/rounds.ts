@@ -1,7 +1,7 @@
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asIdentity } from '../probes/http.js';
-import { type ProtectedPath, throughBalancer, withUniqueQuery } from './subjects.js';
+import { type ProtectedPath, throughBalancer, withUniqueQuery } from './protected-paths.js';
 
 /** The owner sends several requests, because a cache may store a response only from the second or third request on. */
 const OWNER_REQUESTS = 4;

@@ -1,7 +1,7 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { unknown } from '../core/results.js';
-import { judgeKeyRetention, MAX_ENTRIES } from './keeps.js';
+import { judgeKeyRetention, MAX_ENTRIES } from './key-retention.js';
 import type { RedisHealthKind } from './kind.js';
 import { judgeLatency } from './latency.js';
 import { MAX_CONTROLS } from './watch.js';

@@ -7,7 +7,7 @@ import { maxPollsWithin } from '../core/retries.js';
 import { missingForCanary } from '../scenarios/canary-row.js';
 import { type ChangeKind, type ChangeRules, judgeChanges } from '../scenarios/changes.js';
 import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
-import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
+import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-lifecycle.js';
 
 const CHECK = 'revocation';
 

@@ -2,7 +2,7 @@ import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { chatCases, chatCost, withSharedReads } from '../scenarios/chat-cells.js';
+import { chatCases, chatCost, withSharedReads } from '../scenarios/chat-cases.js';
 import type { ChatKind } from '../scenarios/chat-result.js';
 import { routeChat } from '../scenarios/route-chat.js';
 

@@ -1,5 +1,5 @@
 import type { Identity } from '../../cluster-file/cluster.js';
-import { TEST_ROTATION_PREFIX } from '../config-convergence/person.js';
+import { TEST_ROTATION_PREFIX } from '../config-convergence/dashboard-user.js';
 import type { Check, CheckContext } from '../core/check.js';
 import { declarationHint } from '../core/declare.js';
 import { testUserOf } from '../core/nodes.js';

@@ -11,7 +11,7 @@ import { globLiteral, redisRequest } from '../probes/redis.js';
 import { endpointOf, type Reading } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { NO_CHAT_ENDPOINT, prepareChat } from './send-chat.js';
-import { isWrongTarget, meaningOf } from './ways.js';
+import { isWrongTarget, meaningOf } from './chat-targets.js';
 
 /** How long to wait for the cache entry. A node sends the response before it writes the entry. */
 const CACHE_WRITE_TIMEOUT_MS = 2000;

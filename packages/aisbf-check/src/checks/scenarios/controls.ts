@@ -7,7 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, together } from '../core/judging.js';
 import { completingRoutes, identityOf } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
-import { isIdentityRejected } from './door.js';
+import { isIdentityRejected } from './identity-rejected.js';
 
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 

@@ -8,7 +8,7 @@ import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
 import { controlsFor } from './controls.js';
 import type { Members } from './members.js';
-import { meaningOf } from './ways.js';
+import { meaningOf } from './chat-targets.js';
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (docs/internals/aisbf D4). */
 export interface DisabledProvider {

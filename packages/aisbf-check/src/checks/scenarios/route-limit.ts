@@ -10,8 +10,8 @@ import { type DeclarationName, noneDeclared } from '../core/declare.js';
 import { type Judging, observe } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
-import { confirmationRequest } from '../probes/second-look.js';
-import { chatCases, chatCost, withSharedReads } from './chat-cells.js';
+import { confirmationRequest } from '../probes/confirmation-request.js';
+import { chatCases, chatCost, withSharedReads } from './chat-cases.js';
 import type { ChatKind } from './chat-result.js';
 import { type RouteChat, routeChat } from './route-chat.js';
 
@@ -59,11 +59,11 @@ const meaningIn = (observation: Observation): ChatMeaning | undefined => {
 
 /** Repeats the chat if its response needs confirmation. Returns the repetition if it completed. */
 function* confirmResponse(
-  { needsConfirmation: doubts }: RouteLimit,
+  { needsConfirmation }: RouteLimit,
   { question: request, observation }: NonNullable<RouteChat['sent']>,
   maximum: number,
 ): Judging<Observation | undefined> {
-  const next = doubts?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
+  const next = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
   if (next === undefined) return undefined;
   const second = yield* observe(next);
   return meaningIn(second)?.code === 'completed' ? second : undefined;

@@ -6,7 +6,7 @@ import { probedNodes } from '../core/nodes.js';
 import { notEvaluated } from '../core/results.js';
 import { modelName } from '../probes/chat.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
-import type { ChatAttempt } from './ways.js';
+import type { ChatAttempt } from './chat-targets.js';
 
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {

@@ -4,7 +4,7 @@ import { chats } from '../core/cost-parts.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { judgeReadAndWriter } from './faulty-end.js';
+import { judgeReadAndWriter } from './faulty-node.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';

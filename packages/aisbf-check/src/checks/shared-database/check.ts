@@ -11,12 +11,12 @@ import { mayInsert, missingForCanary } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { usageProbe } from '../scenarios/usage-probe.js';
 import { completionRoute } from '../scenarios/usage-rows.js';
-import { proveByCanaryRow } from './canary-rung.js';
+import { proveByCanaryRow } from './canary-proof.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { knowsActiveToken } from './known-token.js';
 import { maxLateRowRequests, proveByLateRow } from './late-row.js';
 import { judgeSchema } from './schema.js';
-import { proveByUsageRow } from './usage-rung.js';
+import { proveByUsageRow } from './usage-proof.js';
 import { judgeVisible } from './visible.js';
 
 const CHECK = 'shared-database';

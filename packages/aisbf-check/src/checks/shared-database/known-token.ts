@@ -8,7 +8,7 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { asIdentity, tokenProbe, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
-import { sendUnlessRateLimited } from '../scenarios/admitted.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { countOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 

@@ -4,7 +4,7 @@ import { type Judging, observe } from '../core/judging.js';
 import { pass } from '../core/results.js';
 import { maxPollsWithin } from '../core/retries.js';
 import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
-import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
+import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-lifecycle.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** If the check `revocation` may run, its token changes are reused, so that nothing more is sent. */

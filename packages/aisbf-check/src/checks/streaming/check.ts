@@ -2,7 +2,7 @@ import { type Check, defineCheck } from '../core/check.js';
 import { declarationHint } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { readsBeforeChat, withSharedReads } from '../scenarios/chat-cells.js';
+import { readsBeforeChat, withSharedReads } from '../scenarios/chat-cases.js';
 import { judgeStreams } from './judge-streams.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';

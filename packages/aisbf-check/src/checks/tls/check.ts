@@ -9,7 +9,7 @@ import { judgeCertificate } from './certificate.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
 import { judgeOffer } from './offer.js';
-import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './places.js';
+import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
 
 const CHECK = 'tls';
 /** The `part` of the test cases that compare a node's TLS version with the other nodes. A neighbour's test case has its name as `part`. */

@@ -8,7 +8,7 @@ import { toNode } from '../probes/http.js';
 import { tlsRequest } from '../probes/tls.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
-import { httpsNodes } from './places.js';
+import { httpsNodes } from './destinations.js';
 
 const PLAIN = 'no TLS';
 

@@ -4,7 +4,7 @@ import { Redactor } from '../../record/redact.js';
 import { movingLine } from '../../report/progress.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { type Io, reportStyle } from '../process/io.js';
-import { findAccessProblem } from './precondition.js';
+import { findAccessProblem } from './access-problem.js';
 import { type VerifyResult, verifyReport } from './report.js';
 import { targetNodeOf, type VerifyOptions } from './target-node.js';
 

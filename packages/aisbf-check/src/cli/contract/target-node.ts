@@ -3,7 +3,7 @@ import type { Node } from 'fake-aisbf/conformance';
 import { Agent, buildConnector } from 'undici';
 import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
-import { unquoted } from '../../cluster-file/typed-signs.js';
+import { unquoted } from '../../cluster-file/typing-mistakes.js';
 import { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 import { throughTunnel } from '../../probe/transports/http/connectors.js';
 import { UsageError } from '../process/exit-codes.js';

@@ -1,5 +1,5 @@
 import { clockRequest } from '../../checks/clock-skew/clocks.js';
-import { dashboardTestUser, leftoversRequest } from '../../checks/config-convergence/person.js';
+import { dashboardTestUser, leftoversRequest } from '../../checks/config-convergence/dashboard-user.js';
 import type { CheckContext } from '../../checks/core/check.js';
 import { userIdentities } from '../../checks/core/nodes.js';
 import { connectionsRequest, lookUpRequest, settingsRequest } from '../../checks/database-state/requests.js';

@@ -1,4 +1,4 @@
-import type { NodeAnswer } from './node-words.js';
+import type { NodeAnswer } from './node-list.js';
 
 /** The values that `init` writes a cluster file from. It holds no secrets, only the names of their environment variables. */
 export interface InitAnswers {

@@ -1,9 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
-import { askForVariable, type DialogContext } from './asking.js';
+import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, UserListing } from './discovery/observations.js';
 import { proposeRole } from './propose-role.js';
-import { tokenLine } from './says.js';
+import { tokenLine } from './messages.js';
 
 export interface UserPart {
   readonly answer?: UserAnswer;

@@ -1,5 +1,5 @@
 import type { InitAnswers, UserAnswer } from './answers.js';
-import type { NodeAnswer } from './node-words.js';
+import type { NodeAnswer } from './node-list.js';
 
 /** Every JSON string is also a valid YAML string with the same value. */
 const quoted = (text: string): string => JSON.stringify(text);

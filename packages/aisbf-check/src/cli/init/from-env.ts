@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { UsageError } from '../process/exit-codes.js';
 import { type InitAnswers, splitCommaList } from './answers.js';
-import { parseNodesWithIds } from './node-words.js';
+import { parseNodesWithIds } from './node-list.js';
 
 /** The variables that `init --from-env` reads, as `[name, description, isSecret]`. For a secret, only the name is written to the file. */
 export const INIT_VARIABLES = [

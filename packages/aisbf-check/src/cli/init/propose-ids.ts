@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { EnteredNode } from './node-words.js';
+import type { EnteredNode } from './node-list.js';
 
 const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 

@@ -14,7 +14,7 @@ import { createDiscovery, type DiscoveryOptions } from './discovery/discover-clu
 import { draftProblem } from './draft-cluster.js';
 import { answersFromDiscovery, type ReportProgress } from './from-discovery.js';
 import { answersFromEnv } from './from-env.js';
-import { assertNoFromOptions, type FromOptions, parseFromOptions } from './given.js';
+import { assertNoFromOptions, type FromOptions, parseFromOptions } from './from-options.js';
 import { assertCanCreate, dropPartial, keepPartial, partialPath, readPartial, writeClusterFile } from './write-file.js';
 import { suitePath, writeSuite } from './write-suite.js';
 
@@ -47,7 +47,7 @@ async function askInTerminal(
   }
   const [{ clackDialog }, { runInitDialog: journey }, { intro }] = await Promise.all([
     import('./clack-dialog.js'),
-    import('./journey.js'),
+    import('./run-dialog.js'),
     import('@clack/prompts'),
   ]);
   const controller = new AbortController();

@@ -1,5 +1,5 @@
 import { parseModel } from '../../contracts/model-grammar.js';
-import { parseNodeList } from './node-words.js';
+import { parseNodeList } from './node-list.js';
 
 /** Validates one answer of the `init` dialog. Returns an error message, or undefined if the answer is valid. */
 export type Validator = (text: string) => string | undefined;

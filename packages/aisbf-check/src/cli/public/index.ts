@@ -9,8 +9,8 @@ export { ClusterFileError, loadCluster, type Problem } from '../../cluster-file/
 export type { Seen } from '../../compat/earlier-check.js';
 export { defineFault, type Expected, type Lab, type LabOptions, type Proof, startLab } from '../../compat/lab.js';
 export type { Check, Claim, Rule } from '../../compat/public-types.js';
-export type { BracketQuestion, HttpQuestion, Question, RedisQuestion, SqlQuestion, VerdictCode } from '../../compat/questions.js';
-export { defineCheck } from '../../compat/todays-check.js';
+export type { BracketQuestion, HttpQuestion, Question, RedisQuestion, SqlQuestion, VerdictCode } from '../../compat/deprecated-aliases.js';
+export { defineCheck } from '../../compat/current-check.js';
 export type { Contract } from '../../contracts/contract.js';
 export { allRules } from '../../diagnose/rules/registry.js';
 export type { JudgedCase, JudgedCase as JudgedCell, RunView } from '../../judge/run-view.js';

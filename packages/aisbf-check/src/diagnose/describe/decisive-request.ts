@@ -1,5 +1,5 @@
 import { sortBy } from 'es-toolkit';
-import { cameLate } from '../../judge/observer/time-verdicts.js';
+import { cameLate } from '../../judge/observer/timing-failures.js';
 import { casesNamed, didNotPass, failed, nodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';

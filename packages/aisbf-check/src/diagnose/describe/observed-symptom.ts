@@ -1,5 +1,5 @@
 import { httpExchanges } from '../../contracts/exchange.js';
-import { cameLate, observationsOf } from '../../judge/observer/time-verdicts.js';
+import { cameLate, observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesNamed, casesOf, failed, nodesOf, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect, Symptom } from '../../model/finding.js';

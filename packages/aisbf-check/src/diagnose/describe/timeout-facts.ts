@@ -1,6 +1,6 @@
 import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import type { Timeout } from '../../cluster-file/timeouts.js';
-import { observationsOf } from '../../judge/observer/time-verdicts.js';
+import { observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesNamed, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';

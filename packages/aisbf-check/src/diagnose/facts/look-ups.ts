@@ -1,5 +1,5 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { unresponsiveTargets } from '../../judge/observer/silent-places.js';
+import { unresponsiveTargets } from '../../judge/observer/unresponsive-targets.js';
 import {
   casesNamed,
   casesOf,

@@ -4,7 +4,7 @@ import { oncePer } from '../../model/once.js';
 import type { PatternName } from '../../model/pattern-name.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unreachableNodes } from './node-states.js';
-import { patternAt, seriesAt } from './shown-patterns.js';
+import { patternAt, seriesAt } from './failure-patterns.js';
 
 /** These predicates describe the state of the node that a test case was sent to. */
 

@@ -1,7 +1,7 @@
 import { directCasesOn, failed } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
-import { casesExplainedByProvider } from './over-provider.js';
+import { casesExplainedByProvider } from './provider-effects.js';
 
 /** Returns the status and body of the error response that decided a test case, if there is one. */
 function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {

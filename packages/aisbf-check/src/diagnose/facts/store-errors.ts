@@ -5,7 +5,7 @@ import type { ErrorClass } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
-import { seriesAt } from './shown-patterns.js';
+import { seriesAt } from './failure-patterns.js';
 
 /** These predicates classify the errors that MySQL and Redis returned to this run. */
 

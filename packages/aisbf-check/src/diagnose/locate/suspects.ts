@@ -1,4 +1,4 @@
-import { groupAliasedHypotheses, type Projected } from './alike.js';
+import { groupAliasedHypotheses, type Projected } from './aliased-hypotheses.js';
 import type { Hypothesis } from './hypotheses.js';
 import { logSumExp } from './log-sum.js';
 import type { Members, ShareTable } from './members.js';

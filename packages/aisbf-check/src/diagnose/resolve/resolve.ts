@@ -1,8 +1,8 @@
 import type { RunView } from '../../judge/run-view.js';
 import type { Claim } from '../rule.js';
 import { chooseCauses } from './choose.js';
-import { replaceWithCommonCause } from './one-cause.js';
-import { mergeBySource } from './one-source.js';
+import { replaceWithCommonCause } from './common-cause.js';
+import { mergeBySource } from './merge-by-source.js';
 import { dropGuesses } from './unknown-conclusions.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 

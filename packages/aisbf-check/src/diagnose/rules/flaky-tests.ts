@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import { cameLate } from '../../judge/observer/time-verdicts.js';
+import { cameLate } from '../../judge/observer/timing-failures.js';
 import { casesNamed, casesOf, count, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';

@@ -3,7 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
 import { brokenNodes, failingNodes } from '../facts/node-states.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';

@@ -6,7 +6,7 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { inFull } from '../describe/suspect-names.js';
 import type { ProviderStatus } from '../facts/controls.js';
 import { prevailingClass } from '../facts/error-classes.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { causeIn, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { isCoveredByRotations, routesNaming, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';

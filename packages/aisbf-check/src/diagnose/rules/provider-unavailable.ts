@@ -4,7 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { probeChat } from '../describe/follow-up.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { callsTo } from '../facts/provider-calls.js';
 import { routesNaming, routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';

@@ -3,7 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { errorsInTheirWords } from '../describe/in-their-words.js';
 import { controlsOf, type ProviderStatus, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { isOwnError } from '../facts/own-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';

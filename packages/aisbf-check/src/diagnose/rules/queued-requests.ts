@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { isTimingFailure, observationsOf } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
 import { count, failedWith, plural, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
@@ -16,7 +16,7 @@ import {
   placeOf,
   wasSentOverHttp,
 } from '../facts/blocking-providers.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 

@@ -7,7 +7,7 @@ import { briefly } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { jsonFrom } from '../facts/node-listings.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { callsTo } from '../facts/provider-calls.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';

@@ -7,7 +7,7 @@ import { sentIn } from '../describe/expectation.js';
 import { repeatChat } from '../describe/failed-request.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { failingNodes } from '../facts/node-states.js';
-import { casesExplainedByProvider } from '../facts/over-provider.js';
+import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';

@@ -1,5 +1,5 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { cameLate } from '../../judge/observer/time-verdicts.js';
+import { cameLate } from '../../judge/observer/timing-failures.js';
 import { casesNamed, count, failed, hasCode, isChat, isOfCheck, passed, providersOf, text, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';

@@ -6,8 +6,8 @@ import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { count, hasCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
-import { involvesAnyComponent, outlierComponents } from './stands-out.js';
-import { isTimingFailure, observationsOf } from './time-verdicts.js';
+import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
+import { isTimingFailure, observationsOf } from './timing-failures.js';
 
 /** A pause just before a request still delays it. */
 const MARGIN_MS = 1000;

@@ -1,5 +1,5 @@
 import type { Check } from '../../checks/core/check.js';
-import { CheckDriver } from '../../checks/core/drive.js';
+import { CheckDriver } from '../../checks/core/check-driver.js';
 import type { Judging } from '../../checks/core/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';

@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { SPECS_CHECK } from '../../model/spec.js';
-import type { ProbeUsage } from './judged-on.js';
+import type { ProbeUsage } from './probe-usage.js';
 import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
 

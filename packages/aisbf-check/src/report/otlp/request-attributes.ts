@@ -19,7 +19,7 @@ import {
   DB_SYSTEM_NAME_VALUE_REDIS,
 } from '@opentelemetry/semantic-conventions/incubating';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { targetAddressOf } from '../../cluster-file/place.js';
+import { targetAddressOf } from '../../cluster-file/target-address.js';
 import type { Observation } from '../../model/observation.js';
 import type { Destination, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 

@@ -4,7 +4,7 @@ import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { diagnoseFully } from '../../diagnose/diagnose.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
 import { judgeRecord } from '../../judge/judge.js';
-import { isTimingFailure } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Interim } from '../../probe/interim.js';

@@ -1,7 +1,7 @@
 import { isEqual } from 'es-toolkit';
 import { isWatch } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import { cameLate, isTimingFailure, observationsOf } from '../../judge/observer/time-verdicts.js';
+import { cameLate, isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesNamed } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Finding } from '../../model/finding.js';

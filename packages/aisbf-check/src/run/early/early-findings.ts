@@ -8,7 +8,7 @@ import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
-import { CertaintyTracker } from './looks.js';
+import { CertaintyTracker } from './certainty-tracker.js';
 
 /** Test cases that wait for the end of the run learn from new responses without ending, so inspections also repeat on a timer. */
 const INSPECTION_INTERVAL_MS = 1000;

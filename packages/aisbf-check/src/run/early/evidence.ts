@@ -1,10 +1,10 @@
 import { once } from 'es-toolkit';
 import { isWatch, probesBy, targetOf } from '../../changes/sources.js';
 import type { Check } from '../../checks/core/check.js';
-import { replay } from '../../checks/core/drive.js';
+import { replay } from '../../checks/core/check-driver.js';
 import { judgeCase } from '../../checks/core/judge-case.js';
 import { notSent } from '../../checks/core/not-sent.js';
-import { isTimingFailure } from '../../judge/observer/time-verdicts.js';
+import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Suspect } from '../../model/finding.js';

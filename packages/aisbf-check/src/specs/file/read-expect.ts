@@ -1,4 +1,4 @@
-import { headerName } from '../../cluster-file/leaves.js';
+import { headerName } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 import type { Assertion, Expected, Matcher, StatusPattern } from '../../model/spec.js';
 import type { Field } from './field.js';

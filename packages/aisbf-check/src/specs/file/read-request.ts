@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
-import { headerName } from '../../cluster-file/leaves.js';
+import { headerName } from '../../cluster-file/value-schemas.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpMethod, MultipartField, RequestAction, RequestBody } from '../../model/spec.js';
 import type { Field } from './field.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { id, positive, query, text } from '../../cluster-file/leaves.js';
+import { id, positive, query, text } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 
 /*

@@ -1,6 +1,6 @@
 import { end, type Judging } from '../../checks/core/judging.js';
 import { needMissing } from '../../checks/core/results.js';
-import { isWrongTarget, meaningOf } from '../../checks/scenarios/ways.js';
+import { isWrongTarget, meaningOf } from '../../checks/scenarios/chat-targets.js';
 import type { ChatTarget } from '../../contracts/contract.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';

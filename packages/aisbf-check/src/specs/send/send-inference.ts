@@ -4,7 +4,7 @@ import { harmKind } from '../../checks/probes/chat.js';
 import { toNode } from '../../checks/probes/http.js';
 import { groupOf } from '../../checks/scenarios/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
-import { meaningOf } from '../../checks/scenarios/ways.js';
+import { meaningOf } from '../../checks/scenarios/chat-targets.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';

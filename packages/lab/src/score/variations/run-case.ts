@@ -6,8 +6,8 @@ import { startLab } from '../../start-lab.js';
 import { applyVariation } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
 import { checkLab } from '../diagnose-lab.js';
-import type { ReusableLab } from '../standing-lab.js';
-import type { StoredCases } from './kept-cases.js';
+import type { ReusableLab } from '../reusable-lab.js';
+import type { StoredCases } from './stored-cases.js';
 import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 

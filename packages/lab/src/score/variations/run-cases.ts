@@ -1,7 +1,7 @@
 import { range, sortBy } from 'es-toolkit';
 import { drainQueue, isSlowFault } from '../run-score.js';
-import { ReusableLab } from '../standing-lab.js';
-import type { StoredCases } from './kept-cases.js';
+import { ReusableLab } from '../reusable-lab.js';
+import type { StoredCases } from './stored-cases.js';
 import type { VariationOutcome } from './outcome.js';
 import type { VariationCase, VariationPlan } from './plan.js';
 import { runCase } from './run-case.js';

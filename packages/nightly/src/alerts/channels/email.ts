@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import type { Cluster } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
 import { causeOf, ServiceError } from 'aisbf-check/runs';
-import { detailsOf, titleOf } from '../alert.js';
+import { detailsOf, titleOf } from '../alert-text.js';
 import type { Channel } from './channel.js';
 
 /** Reduces a text to one line, because a line break would start another mail header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */

@@ -1,7 +1,7 @@
 import { failedWith, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
-import { patternAt } from '../../facts/shown-patterns.js';
+import { patternAt } from '../../facts/failure-patterns.js';
 
 export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
 

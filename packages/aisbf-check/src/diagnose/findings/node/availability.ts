@@ -1,7 +1,7 @@
 import { casesOf, count, dataIs, failed, failedWith, failsWith, flag, nodesOf, passed, servedNode } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { oncePer } from '../../../model/once.js';
-import { areStaggered } from '../../../patterns/spells.js';
+import { areStaggered } from '../../../patterns/outages.js';
 import { counted, fact, highest, listed, lowest, nodeNames, quantity } from '../../describe/fact-text.js';
 import { probeAtOnce, probeOften } from '../../describe/follow-up.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';

@@ -10,7 +10,7 @@ import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase } from '../../facts/other-database.js';
 import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
-import { seriesIn } from '../../facts/shown-patterns.js';
+import { seriesIn } from '../../facts/failure-patterns.js';
 import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.js';

@@ -1,5 +1,5 @@
 import type { Check } from '../../packages/aisbf-check/src/checks/core/check.js';
-import { CheckDriver } from '../../packages/aisbf-check/src/checks/core/drive.js';
+import { CheckDriver } from '../../packages/aisbf-check/src/checks/core/check-driver.js';
 import { judgeCase } from '../../packages/aisbf-check/src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
 import { notSent } from '../../packages/aisbf-check/src/checks/core/not-sent.js';

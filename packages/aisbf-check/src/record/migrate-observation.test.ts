@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { selectedColumnsOf } from '../checks/core/as-asked-today.js';
+import { selectedColumnsOf } from '../checks/core/missing-stored-columns.js';
 import { observe } from '../checks/core/judging.js';
 import { bracketRequest } from '../checks/probes/bracket.js';
 import { sqlRequest } from '../checks/probes/sql.js';
 import type { Observation, Row } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { EarlierProbe } from './earlier-probes.js';
-import { migrateObservation } from './in-todays-words.js';
+import { migrateObservation } from './migrate-observation.js';
 
 const seen = (question: ProbeRequest, rows: readonly Row[]): Observation => ({
   question,

@@ -6,9 +6,9 @@ import { changesBetween } from '../../packages/aisbf-check/src/changes/changes-b
 import { stateOf } from '../../packages/aisbf-check/src/changes/state.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
-import { storedFaultSchema } from '../../packages/lab/src/score/kept-faults.js';
-import { GREEN, UNCHANGED } from './bed.js';
-import { recordIn } from './first-word.js';
+import { storedFaultSchema } from '../../packages/lab/src/score/stored-faults.js';
+import { GREEN, UNCHANGED } from './record-faults.js';
+import { recordIn } from './first-finding.js';
 import { READABLE } from './readable.js';
 
 const MAX_OTHER_LINES = 2;

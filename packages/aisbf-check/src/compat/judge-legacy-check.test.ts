@@ -5,7 +5,7 @@ import { type Edit, http, instead } from '../../testing/stored/edits.js';
 import { healthy } from '../../testing/stored/records.js';
 import { contextOf, rerun } from '../../testing/stored/rerun.js';
 import type { Check, CheckContext } from '../checks/core/check.js';
-import { CheckDriver } from '../checks/core/drive.js';
+import { CheckDriver } from '../checks/core/check-driver.js';
 import { judgeCase } from '../checks/core/judge-case.js';
 import { fail, pass, unknown } from '../checks/core/results.js';
 import { asNobody, toNode } from '../checks/probes/http.js';
@@ -13,9 +13,9 @@ import { sameInventory } from '../checks/same-inventory/check.js';
 import { assess } from '../run/assess.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 import { nodeEndpoint, readerOf } from './endpoint.js';
-import { getQuestion } from './questions.js';
+import { getQuestion } from './deprecated-aliases.js';
 import { settle } from './settle.js';
-import { defineCheck } from './todays-check.js';
+import { defineCheck } from './current-check.js';
 
 const page = (ctx: CheckContext, node: string, path: string) => getQuestion(ctx, { to: toNode(node), bearer: asNobody, path });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Observation, Outcome } from '../../model/observation.js';
 import { seenOf } from '../judge.js';
-import { unresponsiveTargets } from './silent-places.js';
+import { unresponsiveTargets } from './unresponsive-targets.js';
 
 const time = { name: 'time' } as const;
 const sql = { sql: 'SELECT 1', params: [] };

@@ -5,7 +5,7 @@ import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
 import { z } from 'zod';
 import { LabUsageError } from '../../errors.js';
 import type { Expected } from '../../lab.js';
-import { storedFaultSchema } from '../kept-faults.js';
+import { storedFaultSchema } from '../stored-faults.js';
 import { outcomeOf, type VariationOutcome } from './outcome.js';
 import { type VariationCase, type VariationPlan, variationCaseName } from './plan.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { minimalSubset } from './fewest.js';
+import { minimalSubset } from './minimal-subset.js';
 
 const items = Array.from({ length: 16 }, (_, at) => at);
 

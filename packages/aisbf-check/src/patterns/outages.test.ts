@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { areStaggered, stopped } from './spells.js';
+import { areStaggered, stopped } from './outages.js';
 
 const series = (marks: string) =>
   [...marks].map((mark, at) => ({ key: '', kinds: [], failed: mark === 'x', fromMs: 10 * at, toMs: 10 * at + 5 }));

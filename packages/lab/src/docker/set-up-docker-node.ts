@@ -11,7 +11,7 @@ import { hostsOf } from '../upstreams/upstream-hosts.js';
 import { createDockerNode, type DockerNode, homeOf, NODE_PORT } from './docker-node.js';
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
-import type { ContainerContext } from './surroundings.js';
+import type { ContainerContext } from './container-context.js';
 
 /** The components that all nodes of a lab in containers share. */
 export interface DockerShared {

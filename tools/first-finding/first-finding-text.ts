@@ -1,5 +1,5 @@
 import { sumBy } from 'es-toolkit';
-import type { FirstWord } from './first-word.js';
+import type { FirstWord } from './first-finding.js';
 
 const SLOWEST_ROWS = 10;
 

@@ -3,7 +3,7 @@ import type { Judging } from '../checks/core/judging.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';
 import { type EarlierCheck, isLegacyCheck, type Seen } from './earlier-check.js';
-import { judgeLegacyCheck } from './judge-earlier.js';
+import { judgeLegacyCheck } from './judge-legacy-check.js';
 
 /** Wraps a legacy check so that `judge` supports both forms. With `seen` it calls the original function, and without it returns a generator. */
 function wrapLegacyCheck<C extends EarlierCheck>(check: C): C & Check {

@@ -4,7 +4,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, together } from '../core/judging.js';
 import { completionOf } from '../scenarios/chat-result.js';
 import { type ConcurrentClient, clientControlChat, concurrentClients } from './clients.js';
-import { CHATS_PER_CLIENT, type MarkedChat, markedChat } from './words.js';
+import { CHATS_PER_CLIENT, type MarkedChat, markedChat } from './marked-chats.js';
 
 /** A chat that completed. */
 export interface CompletedChat extends MarkedChat {
