@@ -7,9 +7,9 @@ import { stateOf } from '../../packages/aisbf-check/src/changes/state.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
 import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
 import { storedFaultSchema } from '../../packages/lab/src/score/stored-faults.js';
-import { GREEN, UNCHANGED } from './record-faults.js';
 import { recordIn } from './first-finding.js';
 import { READABLE } from './readable.js';
+import { GREEN, UNCHANGED } from './record-faults.js';
 
 const MAX_OTHER_LINES = 2;
 

@@ -5,10 +5,10 @@ import { chooseRecords } from '../corpus/choose.js';
 import { faultsOf } from '../corpus/new-records.js';
 import { readPacks } from '../corpus/store.js';
 import type { StoredRecord } from '../corpus/stored.js';
-import { recordFaults } from './record-faults.js';
 import { changesText } from './changes-text.js';
 import { firstWordOf } from './first-finding.js';
 import { firstWordText } from './first-finding-text.js';
+import { recordFaults } from './record-faults.js';
 import { saidBeside } from './said.js';
 
 interface Options {

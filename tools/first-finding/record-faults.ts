@@ -6,9 +6,9 @@ import type { Lab } from '../../packages/lab/src/lab.js';
 import { startOtherClients } from '../../packages/lab/src/other-clients.js';
 import type { FaultCase } from '../../packages/lab/src/score/case.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
-import { storeFault } from '../../packages/lab/src/score/stored-faults.js';
 import { faultCases } from '../../packages/lab/src/score/plan.js';
 import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
+import { storeFault } from '../../packages/lab/src/score/stored-faults.js';
 import { READABLE } from './readable.js';
 import { notingSaid } from './said.js';
 

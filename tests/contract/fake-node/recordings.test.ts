@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { recordResponseTo } from '../../../packages/fake-aisbf/src/recorder/record-response.js';
 import type { HostNames } from '../../../packages/fake-aisbf/src/recorder/normalise.js';
+import { recordResponseTo } from '../../../packages/fake-aisbf/src/recorder/record-response.js';
 import { topics } from '../../../packages/fake-aisbf/src/recorder/topics/registry.js';
 import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
 import { deadAddress, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';

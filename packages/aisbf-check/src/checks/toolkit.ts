@@ -1,8 +1,6 @@
 /** The public API for writing custom checks: `import { ... } from 'aisbf-check/checks'`. Names from `compat` keep older checks working. */
 
-export type { Seen } from '../compat/earlier-check.js';
-export { nodeEndpoint, readerOf } from '../compat/endpoint.js';
-export type { Check } from '../compat/public-types.js';
+export { defineCheck } from '../compat/current-check.js';
 export {
   answerView,
   askedNodes,
@@ -17,8 +15,10 @@ export {
   type SqlQuestion,
   type VerdictCode,
 } from '../compat/deprecated-aliases.js';
+export type { Seen } from '../compat/earlier-check.js';
+export { nodeEndpoint, readerOf } from '../compat/endpoint.js';
+export type { Check } from '../compat/public-types.js';
 export { type Settled, settle } from '../compat/settle.js';
-export { defineCheck } from '../compat/current-check.js';
 export { httpResponseOf, responseView } from '../contracts/http-response.js';
 export { type CaseId, type CaseId as CellId, caseId, caseId as cellId } from '../model/case-id.js';
 export { type KeyParts, requestKey } from '../model/key.js';

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { judgedSchemaNames } from '../contracts/schemas.js';
 import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
+import { notifySchema } from './notify-schema.js';
+import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import {
   amount,
   count,
@@ -16,8 +18,6 @@ import {
   request,
   text,
 } from './value-schemas.js';
-import { notifySchema } from './notify-schema.js';
-import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import type { ValueSources } from './value-sources.js';
 
 /** The default key prefixes of released nodes (docs/internals/aisbf 5.1). */

@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
 import type { z } from 'zod';
-import { type ExternalValueSchemas, externalValueSchemas } from './value-schemas.js';
 import { notifySchema } from './notify-schema.js';
 import { ClusterFileError, describeProblems } from './problem.js';
 import { problemsIn } from './problems-in.js';
 import { withLongWebhook } from './short-forms.js';
+import { type ExternalValueSchemas, externalValueSchemas } from './value-schemas.js';
 import type { ValueSources } from './value-sources.js';
 import { readYaml } from './yaml-source.js';
 import { toValidationErrors } from './zod-problems.js';

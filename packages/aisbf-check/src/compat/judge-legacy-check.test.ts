@@ -11,11 +11,11 @@ import { fail, pass, unknown } from '../checks/core/results.js';
 import { asNobody, toNode } from '../checks/probes/http.js';
 import { sameInventory } from '../checks/same-inventory/check.js';
 import { assess } from '../run/assess.js';
+import { defineCheck } from './current-check.js';
+import { getQuestion } from './deprecated-aliases.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 import { nodeEndpoint, readerOf } from './endpoint.js';
-import { getQuestion } from './deprecated-aliases.js';
 import { settle } from './settle.js';
-import { defineCheck } from './current-check.js';
 
 const page = (ctx: CheckContext, node: string, path: string) => getQuestion(ctx, { to: toNode(node), bearer: asNobody, path });
 

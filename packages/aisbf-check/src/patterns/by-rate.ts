@@ -1,6 +1,6 @@
 import { logChoose } from './chance.js';
-import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { countFailureStreaks } from './outages.js';
+import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 
 /** The pattern needs at least this many rejected requests, and as many accepted ones. */

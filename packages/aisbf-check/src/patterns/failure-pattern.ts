@@ -8,8 +8,8 @@ import { bySize } from './by-size.js';
 import { byWorker } from './by-worker.js';
 import { SIGNIFICANCE_LEVEL } from './chance.js';
 import { everyNth } from './every-nth.js';
-import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { outages, stopped } from './outages.js';
+import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 
 /** These detectors apply to every component and link. The first wins a tie, so those for a continuous outage come first. */
 const PATTERNS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, afterIdling, byLoad, byRate, byWorker, everyNth];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { selectedColumnsOf } from '../checks/core/missing-stored-columns.js';
 import { observe } from '../checks/core/judging.js';
+import { selectedColumnsOf } from '../checks/core/missing-stored-columns.js';
 import { bracketRequest } from '../checks/probes/bracket.js';
 import { sqlRequest } from '../checks/probes/sql.js';
 import type { Observation, Row } from '../model/observation.js';

@@ -12,9 +12,9 @@ import {
   type RunRecord,
   type RunStarted,
 } from './events.js';
-import { migrateObservation } from './migrate-observation.js';
 import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
+import { migrateObservation } from './migrate-observation.js';
 import { messageOf, RecordError } from './record-error.js';
 import { checkHeapToJudge, RecordTooLarge } from './record-limits.js';
 import { checkFileSize, linesOf } from './record-lines.js';

@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { targetAddressOf } from '../cluster-file/target-address.js';
 import { opensslProxy } from '../cluster-file/proxy-arguments.js';
+import { targetAddressOf } from '../cluster-file/target-address.js';
 import type { TlsRequest } from '../model/probe-request.js';
 import { shellQuote } from '../model/shell-quote.js';
 

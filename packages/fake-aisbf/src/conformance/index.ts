@@ -1,6 +1,6 @@
-export { type Node, responseOf } from './node-client.js';
-export type { Reply } from './behaviour.js';
 export { type Door, doorOf } from './access-check.js';
+export type { Reply } from './behaviour.js';
+export { type Node, responseOf } from './node-client.js';
 export { behaviours } from './registry.js';
 export { knownReleases, type Release } from './releases.js';
 export { steadied } from './steady.js';

@@ -1,5 +1,5 @@
-import { type Node, responseOf } from './node-client.js';
 import type { Behaviour } from './behaviour.js';
+import { type Node, responseOf } from './node-client.js';
 import type { Sight } from './verify.js';
 
 /** A load balancer rarely alternates between more nodes than this. */

@@ -1,5 +1,5 @@
-import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Asker, Behaviour } from './behaviour.js';
+import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Release } from './releases.js';
 
 /** The reason why a behaviour could not be observed. */

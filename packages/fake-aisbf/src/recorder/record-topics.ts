@@ -2,8 +2,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import process from 'node:process';
 import { execaCommand } from 'execa';
-import { recordResponseTo } from './record-response.js';
 import type { HostNames } from './normalise.js';
+import { recordResponseTo } from './record-response.js';
 import type { Recording, Topic } from './recording.js';
 import { topics } from './topics/registry.js';
 

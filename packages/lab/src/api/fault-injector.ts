@@ -1,8 +1,8 @@
 import { limitAsync } from 'es-toolkit';
 import { LabUsageError } from '../errors.js';
 import type { Fault } from '../faults/define-fault.js';
-import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
+import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
 import { proveInForce } from '../faults/with-faults.js';
 import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
 import { omitUndefined } from '../omit-undefined.js';

@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { LabUsageError } from '../errors.js';
-import { StoredCases } from '../score/variations/stored-cases.js';
 import { notRun, outcomeText, type VariationOutcome, variationsText, variationTotals } from '../score/variations/outcome.js';
 import { type VariationCase, type VariationPlan, variationCases } from '../score/variations/plan.js';
 import { runCases } from '../score/variations/run-cases.js';
+import { StoredCases } from '../score/variations/stored-cases.js';
 import { jobsFor, type ScoreCommandOptions } from './score-run.js';
 
 const DEFAULT_PAIR_COUNT = 150;

@@ -11,8 +11,8 @@ import { startWire } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
-import type { LabImages } from './images.js';
 import type { ContainerContext } from './container-context.js';
+import type { LabImages } from './images.js';
 
 export interface BalancerContainerOptions {
   readonly image: LabImages['balancer'];

@@ -1,7 +1,7 @@
 import type { StartedTestContainer } from 'testcontainers';
 import { runtimeClient } from './connect.js';
-import { labelsOf, nameIn } from './labels.js';
 import { readExitInfo } from './exit-info.js';
+import { labelsOf, nameIn } from './labels.js';
 import { LogRing } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
 import { type ReadyCheck, readyWhen } from './ready-when.js';

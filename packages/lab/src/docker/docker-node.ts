@@ -9,8 +9,8 @@ import { omitUndefined } from '../omit-undefined.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
-import type { LabNetwork } from './networks.js';
 import type { ContainerContext } from './container-context.js';
+import type { LabNetwork } from './networks.js';
 
 /** Where a node listens in its container. */
 export const NODE_PORT = 8080;

@@ -1,9 +1,9 @@
 import type { Mariadb } from '../stores/mariadb.js';
 import { queryAsRoot } from '../stores/mysql-root.js';
+import type { ContainerComponent, ContainerContext } from './container-context.js';
 import { storeSettings } from './settings.js';
 import { type StoreContainer, startStore } from './store-container.js';
 import { DATABASE_PORT } from './store-ports.js';
-import type { ContainerComponent, ContainerContext } from './container-context.js';
 
 /** The public MySQL image initialises its data folder on the first start, which is slow. */
 const READY_TIMEOUT_MS = 90_000;

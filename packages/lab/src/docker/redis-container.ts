@@ -1,9 +1,9 @@
 import type { RedisServer } from '../stores/redis.js';
 import { sendRedis } from '../stores/redis-commands.js';
+import type { ContainerComponent, ContainerContext } from './container-context.js';
 import { storeSettings } from './settings.js';
 import { type StoreContainer, startStore } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
-import type { ContainerComponent, ContainerContext } from './container-context.js';
 
 const READY_TIMEOUT_MS = 30_000;
 

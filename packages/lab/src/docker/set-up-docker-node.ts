@@ -8,10 +8,10 @@ import { startWire } from '../net/wire.js';
 import type { SpecNode } from '../spec/spec.js';
 import type { Upstreams } from '../upstreams/start-upstreams.js';
 import { hostsOf } from '../upstreams/upstream-hosts.js';
+import type { ContainerContext } from './container-context.js';
 import { createDockerNode, type DockerNode, homeOf, NODE_PORT } from './docker-node.js';
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
-import type { ContainerContext } from './container-context.js';
 
 /** The components that all nodes of a lab in containers share. */
 export interface DockerShared {

@@ -2,8 +2,8 @@ import { LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
 import { startWire } from '../net/wire.js';
 import { type ContainerPlan, type LabContainer, startContainer } from './container.js';
-import type { LabNetwork } from './networks.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
+import type { LabNetwork } from './networks.js';
 
 /** A store (MySQL or Redis) in a container. Clients reach it through a TCP proxy whose address stays the same across restarts. */
 export interface StoreContainer {

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
+import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 
 interface FaultState {
   readonly sessions: HeldSessions;

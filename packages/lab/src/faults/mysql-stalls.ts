@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 
 const PROOF_DURATION_MS = 5_000;
 const POLL_INTERVAL_MS = 50;

@@ -1,7 +1,7 @@
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
 import { proveUsesSqlite } from './observe/on-sqlite.js';
+import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
 
 /**
  * Fault: MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is

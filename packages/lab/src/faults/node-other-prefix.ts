@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
 import { deleteRedisKeys } from './delete-redis-keys.js';
+import { expectedFinding, suspect, symptoms } from './expect.js';
 import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
 import { withResponsePrefix } from './setup-edits.js';
 

@@ -2,8 +2,8 @@ import type { NodeSetup } from '../files/node-files.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { readNodeFile } from './observe/files.js';
 import { differsFromSomeNode } from './observe/differs-from-some-node.js';
+import { readNodeFile } from './observe/files.js';
 
 /** The limit is so low that a handful of requests from one client exceeds it. */
 const REQUESTS_PER_MINUTE = 3;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 
 const HEADROOM_BYTES = 4 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;

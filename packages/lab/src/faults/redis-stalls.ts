@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { readRedisCounter } from './observe/redis-counters.js';
+import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 
 /** This is longer than the longest cycle of a stall and the gap after it. */
 const PROOF_DURATION_MS = 3_000;

@@ -2,8 +2,8 @@ import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { stopAndDeleteSqlite } from './sqlite-fallback.js';
 import { proveUsesSqlite } from './observe/on-sqlite.js';
+import { stopAndDeleteSqlite } from './sqlite-fallback.js';
 
 /** Returns the operands of a GRANT that lets production's account see staging's schema. */
 function stagingGrant({ spec }: Lab): { readonly on: string; readonly account: string } {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { randomizeNames } from '../spec/randomize-names.js';
 import { labSpec } from '../spec/lab-spec.js';
+import { randomizeNames } from '../spec/randomize-names.js';
 import { clusterDocument, clusterEnv, clusterText } from './cluster-document.js';
 import { makeSecrets } from './secrets.js';
 

@@ -2,8 +2,8 @@ import { type Finding, fingerprintOf } from 'aisbf-check';
 import { narrow } from '../spec/narrow.js';
 import type { LabSpec } from '../spec/spec.js';
 import { startLab } from '../start-lab.js';
-import { minimalSubset } from './minimal-subset.js';
 import { findingsOf } from './findings-of.js';
+import { minimalSubset } from './minimal-subset.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { SearchOptions } from './search.js';
 

@@ -1,6 +1,6 @@
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
-import { findFault } from '../faults/find-fault.js';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
+import { findFault } from '../faults/find-fault.js';
 import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';

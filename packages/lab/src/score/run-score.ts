@@ -5,9 +5,9 @@ import { omitUndefined } from '../omit-undefined.js';
 import { startLab } from '../start-lab.js';
 import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
+import { ReusableLab } from './reusable-lab.js';
 import { notTried, scoreFault } from './score-fault.js';
 import { scoreHealthy } from './score-healthy.js';
-import { ReusableLab } from './reusable-lab.js';
 
 export interface Score {
   readonly faults: readonly FaultOutcome[];

@@ -6,8 +6,8 @@ import { seededRandom } from '../spec/seeded-random.js';
 import type { FaultCase, FaultOutcome } from './case.js';
 import { diagnoseLab } from './diagnose-lab.js';
 import { judgeFault } from './judge-fault.js';
-import { storeFault } from './stored-faults.js';
 import type { ScoreOptions } from './plan.js';
+import { storeFault } from './stored-faults.js';
 
 const MISSED = {
   inForce: false,

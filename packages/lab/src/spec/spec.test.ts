@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { specFor } from '../start-lab.js';
-import { randomizeNames } from './randomize-names.js';
 import { labSpec } from './lab-spec.js';
+import { randomizeNames } from './randomize-names.js';
 
 const spec = labSpec({ nodes: 3 });
 

@@ -4,8 +4,8 @@ import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
 import { type ClusterState, changesBetween, clusterStateOf, headlineOf, renderGrid, select, updatedState } from 'aisbf-check/runs';
 import { budgetLeft, isUsedUp, NOTHING_SPENT, sumOf } from '../watch/budget-left.js';
-import { clockTime, WatchLog } from '../watch/watch-log.js';
 import { screenOf } from '../watch/screen.js';
+import { clockTime, WatchLog } from '../watch/watch-log.js';
 import type { WatchOptions } from './watch-options.js';
 
 const DEFAULT_COLUMNS = 80;

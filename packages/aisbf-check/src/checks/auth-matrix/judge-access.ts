@@ -7,8 +7,8 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { sqlRequest } from '../probes/sql.js';
-import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import type { Reading } from '../scenarios/endpoint.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { type Access, accessProbe } from './access.js';
 import type { AuthMatrixKind } from './kind.js';
 

@@ -10,9 +10,9 @@ import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../core/
 import { type ChangeRules, judgeChanges } from '../scenarios/changes.js';
 import { whyChangesAreForbidden } from '../scenarios/convergence.js';
 import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
+import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
 import type { ConfigConvergenceKind } from './kind.js';
 import { judgeLostChange } from './lost-change.js';
-import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
 import { MAX_ANCHORS, savesOf } from './saves.js';
 import { maxSeriesRequests } from './series.js';
 

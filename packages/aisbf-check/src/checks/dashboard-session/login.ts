@@ -5,8 +5,8 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { loginRequest } from '../probes/dashboard.js';
-import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import type { DashboardSessionKind } from './kind.js';
 
 /** Tests whether an account can log in to the dashboard of a node. */

@@ -6,8 +6,8 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { sessionRequest } from '../probes/dashboard.js';
-import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
 /** An anchor is a node whose session is presented to all nodes. 3 are enough for a majority and keep the number of requests linear. */
 export const MAX_ANCHORS = 3;

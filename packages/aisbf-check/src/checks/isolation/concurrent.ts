@@ -7,8 +7,8 @@ import { fail, isUndeclared, needMissing, notApplicable, pass, spendsNotAllowed,
 import { withoutSending } from '../core/without-sending.js';
 import { type ChatKind, chatResult } from '../scenarios/chat-result.js';
 import { routeChat } from '../scenarios/route-chat.js';
-import { type CompletedChat, sendConcurrentChats } from './concurrent-chats.js';
 import { clientControlChat, concurrentClients } from './clients.js';
+import { type CompletedChat, sendConcurrentChats } from './concurrent-chats.js';
 import type { IsolationKind } from './kind.js';
 import { CHATS_PER_CLIENT, markedChat, markedChatsIn } from './marked-chats.js';
 

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { sampleOf } from '../../patterns/sample.js';
 import { countFailureStreaks, countOutages } from '../../patterns/outages.js';
+import { sampleOf } from '../../patterns/sample.js';
 import { isDecidedByKind } from './traffic.js';
 
 /** These errors mean that no process accepted the connection, or that the process died while it was open. */

@@ -4,8 +4,8 @@ import type { HttpResponse } from '../../model/observation.js';
 import { outcomesAlternate } from '../../patterns/by-worker.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf } from '../core/nodes.js';
-import { isTooBusy } from './overload.js';
 import type { DiffersIn } from './kind.js';
+import { isTooBusy } from './overload.js';
 
 /** Evidence that a node's workers disagree: the deviating responses (`lost`) out of `of` comparable ones. */
 export interface WorkerDisagreement {

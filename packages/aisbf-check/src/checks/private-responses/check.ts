@@ -5,8 +5,8 @@ import { probedNodes } from '../core/nodes.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { judgePart } from './judge-part.js';
 import type { PrivateResponsesKind } from './kind.js';
-import { protectedPathRound, sendingOrderOf } from './rounds.js';
 import { protectedPaths } from './protected-paths.js';
+import { protectedPathRound, sendingOrderOf } from './rounds.js';
 
 const CHECK = 'private-responses';
 const entry = 'balancer' as const;

@@ -13,8 +13,8 @@ import { getRequest, toNode } from '../probes/http.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
 import { holdsContent, successesIn } from './content.js';
 import type { PrivateResponsesKind } from './kind.js';
-import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
 import { type ProtectedPath, protectedPaths } from './protected-paths.js';
+import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
 
 type Result = TestResult<PrivateResponsesKind>;
 

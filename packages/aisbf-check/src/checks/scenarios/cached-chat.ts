@@ -8,10 +8,10 @@ import { needMissing, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
+import { isWrongTarget, meaningOf } from './chat-targets.js';
 import { endpointOf, type Reading } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { NO_CHAT_ENDPOINT, prepareChat } from './send-chat.js';
-import { isWrongTarget, meaningOf } from './chat-targets.js';
 
 /** How long to wait for the cache entry. A node sends the response before it writes the entry. */
 const CACHE_WRITE_TIMEOUT_MS = 2000;

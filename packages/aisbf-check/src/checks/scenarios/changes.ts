@@ -5,8 +5,8 @@ import { type Judging, observe, resultOf } from '../core/judging.js';
 import { fail, notEvaluated, pass, unknown } from '../core/results.js';
 import { shows } from '../core/sight.js';
 import { withoutResponse } from '../core/without-response.js';
-import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
 import { rowVanished } from './canary-row.js';
+import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
 
 /** The result codes and data of checks that change shared state and expect every node to show the change. */
 export interface ChangeKind {

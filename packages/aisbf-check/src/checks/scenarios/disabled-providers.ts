@@ -6,9 +6,9 @@ import { type Judging, observeAll, type Responses } from '../core/judging.js';
 import { identityOf } from '../core/nodes.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
+import { meaningOf } from './chat-targets.js';
 import { controlsFor } from './controls.js';
 import type { Members } from './members.js';
-import { meaningOf } from './chat-targets.js';
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (docs/internals/aisbf D4). */
 export interface DisabledProvider {

@@ -7,8 +7,8 @@ import type { Judging } from '../core/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js';
 import { shared } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest } from '../probes/http.js';
-import { balancerChats } from './closed-root.js';
 import { requestsToReachAllNodes } from './balancer-roots.js';
+import { balancerChats } from './closed-root.js';
 import { sendRoots } from './root-request.js';
 import { type BalancedRequest, originsOf, rootTraffic } from './root-traffic.js';
 

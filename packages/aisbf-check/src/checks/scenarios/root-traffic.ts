@@ -3,10 +3,10 @@ import { type Judging, observeAll, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { shared } from '../core/shared.js';
 import { withoutSending } from '../core/without-sending.js';
-import { balancerChats, directChat, isRootClosed } from './closed-root.js';
 import { balancerRoots, directRoots } from './balancer-roots.js';
-import { isEvidenceOfTarget, type RootRequest, sendRoots } from './root-request.js';
+import { balancerChats, directChat, isRootClosed } from './closed-root.js';
 import { fingerprintsOf, type Origin, originOf, type ResponseFingerprints, uniqueNodes } from './response-origin.js';
+import { isEvidenceOfTarget, type RootRequest, sendRoots } from './root-request.js';
 
 /** A request through the balancer, with the evidence of which node served it. */
 export type BalancedRequest = RootRequest & Origin;

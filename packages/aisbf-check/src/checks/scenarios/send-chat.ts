@@ -11,14 +11,14 @@ import { shared } from '../core/shared.js';
 import { soleCallerKey } from '../core/sole-callers.js';
 import { chatRequest, modelName, routesByModel } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
+import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
 import { controlsFor } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
-import { isIdentityRejected } from './identity-rejected.js';
 import type { Chat } from './identity-chat.js';
+import { isIdentityRejected } from './identity-rejected.js';
 import { type Members, membersOf } from './members.js';
 import { untilItsTurn } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
-import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
 
 /** Returns the chat that this node gets anyway. With a small budget only one identity calls each route there, and it may be another one. */
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {

@@ -4,8 +4,8 @@ import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { canaryRow, countOf, rowVanished } from '../scenarios/canary-row.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { isDeactivated } from '../scenarios/token-owner.js';
 import type { SharedDatabaseKind } from './kind.js';
 

@@ -8,9 +8,9 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { asIdentity, tokenProbe, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
-import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { countOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
+import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
 /** Builds the query that counts the active rows with an identity's token: 0 or 1. */
 export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRequest {

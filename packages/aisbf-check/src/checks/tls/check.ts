@@ -6,10 +6,10 @@ import type { Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { tlsRequest } from '../probes/tls.js';
 import { judgeCertificate } from './certificate.js';
+import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
 import { judgeOffer } from './offer.js';
-import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
 
 const CHECK = 'tls';
 /** The `part` of the test cases that compare a node's TLS version with the other nodes. A neighbour's test case has its name as `part`. */

@@ -6,9 +6,9 @@ import { fail, pass, unknown } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
 import { tlsRequest } from '../probes/tls.js';
+import { httpsNodes } from './destinations.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
-import { httpsNodes } from './destinations.js';
 
 const PLAIN = 'no TLS';
 

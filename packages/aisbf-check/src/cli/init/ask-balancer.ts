@@ -2,8 +2,8 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import type { DialogContext } from './dialog-context.js';
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
-import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { balancerProblem, countOf, upstreamLines } from './messages.js';
+import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
 export interface BalancerPart {

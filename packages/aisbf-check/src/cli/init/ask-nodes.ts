@@ -1,8 +1,8 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { DialogContext } from './dialog-context.js';
 import type { DiscoveredNode } from './discovery/observations.js';
-import { type EnteredNode, parseNodeList } from './node-list.js';
 import { countOf, nodeLine } from './messages.js';
+import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
 export interface NodesPart {

@@ -1,7 +1,7 @@
 import type { InitAnswers } from './answers.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
-import { proposePrefixes } from './propose-prefixes.js';
 import { countOf } from './messages.js';
+import { proposePrefixes } from './propose-prefixes.js';
 import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;

@@ -2,8 +2,8 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, UserListing } from './discovery/observations.js';
-import { proposeRole } from './propose-role.js';
 import { tokenLine } from './messages.js';
+import { proposeRole } from './propose-role.js';
 
 export interface UserPart {
   readonly answer?: UserAnswer;

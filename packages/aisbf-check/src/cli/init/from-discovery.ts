@@ -2,13 +2,13 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
+import { balancerProblem, countOf, nodeLine, tokenLine, upstreamLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { onePrefix, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
 import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
-import { balancerProblem, countOf, nodeLine, tokenLine, upstreamLine } from './messages.js';
 
 /** The validated options of `init --from`, which works without a dialog. */
 export interface DiscoveryInput {

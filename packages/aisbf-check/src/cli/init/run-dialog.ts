@@ -7,11 +7,11 @@ import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserPart } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
+import { countOf, tokenLine } from './messages.js';
 import type { EnteredNode } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
 import { balancerNamesByUrl, upstreamValue } from './propose-upstream.js';
-import { countOf, tokenLine } from './messages.js';
 import { idsProblem, modelsProblem } from './validators.js';
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== '');

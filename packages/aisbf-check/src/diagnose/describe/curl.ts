@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { curlProxy } from '../../cluster-file/proxy-arguments.js';
+import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { chatTimeouts, plainTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';

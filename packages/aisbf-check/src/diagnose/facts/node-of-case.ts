@@ -3,8 +3,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import type { PatternName } from '../../model/pattern-name.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unreachableNodes } from './node-states.js';
 import { patternAt, seriesAt } from './failure-patterns.js';
+import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unreachableNodes } from './node-states.js';
 
 /** These predicates describe the state of the node that a test case was sent to. */
 

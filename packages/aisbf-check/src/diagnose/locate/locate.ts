@@ -1,6 +1,6 @@
-import { likeliestCauseByStratum } from './likeliest-cause.js';
-import { investigate, type LocateOptions } from './investigate.js';
 import { assessSuspect } from './assess-suspect.js';
+import { investigate, type LocateOptions } from './investigate.js';
+import { likeliestCauseByStratum } from './likeliest-cause.js';
 import type { Level, Observation } from './observation.js';
 import { computePosterior } from './posterior.js';
 import { stratify } from './strata.js';

@@ -15,8 +15,8 @@ import { failuresIn } from '../../patterns/sample.js';
 import type { Series } from '../../patterns/series.js';
 import { sourcesIn } from '../../patterns/sources.js';
 import { isBlocked } from '../facts/consequences.js';
-import { neededStores } from '../facts/needed-stores.js';
 import { isNamedBy, patternOfSeries, restsOn, seriesIn, suspectsAt } from '../facts/failure-patterns.js';
+import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 

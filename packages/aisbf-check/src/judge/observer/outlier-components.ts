@@ -5,8 +5,8 @@ import type { Observation } from '../../model/observation.js';
 import { momentsOf } from '../../patterns/moments.js';
 import { slownessOf } from '../../patterns/slowness.js';
 import type { JudgedCase } from '../run-view.js';
-import { unresponsiveTargets } from './unresponsive-targets.js';
 import { observationsOf } from './timing-failures.js';
+import { unresponsiveTargets } from './unresponsive-targets.js';
 
 /** A component is an outlier if a busy machine alone would delay it this often with a lower probability than this. */
 const SIGNIFICANCE_LEVEL = 0.005;

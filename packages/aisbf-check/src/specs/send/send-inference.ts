@@ -2,9 +2,9 @@ import { attempt, end, type Judging, observe, together } from '../../checks/core
 import { nodesBehind } from '../../checks/core/nodes.js';
 import { harmKind } from '../../checks/probes/chat.js';
 import { toNode } from '../../checks/probes/http.js';
+import { meaningOf } from '../../checks/scenarios/chat-targets.js';
 import { groupOf } from '../../checks/scenarios/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
-import { meaningOf } from '../../checks/scenarios/chat-targets.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';

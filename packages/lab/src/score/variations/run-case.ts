@@ -7,9 +7,9 @@ import { applyVariation } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
 import { checkLab } from '../diagnose-lab.js';
 import type { ReusableLab } from '../reusable-lab.js';
-import type { StoredCases } from './stored-cases.js';
 import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
+import type { StoredCases } from './stored-cases.js';
 
 /** Whether the run was inconclusive because the machine was too busy. A user would repeat such a run. */
 const wasTooBusy = ({ document, view }: RunChecksResult): boolean =>

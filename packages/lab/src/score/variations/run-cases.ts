@@ -1,10 +1,10 @@
 import { range, sortBy } from 'es-toolkit';
-import { drainQueue, isSlowFault } from '../run-score.js';
 import { ReusableLab } from '../reusable-lab.js';
-import type { StoredCases } from './stored-cases.js';
+import { drainQueue, isSlowFault } from '../run-score.js';
 import type { VariationOutcome } from './outcome.js';
 import type { VariationCase, VariationPlan } from './plan.js';
 import { runCase } from './run-case.js';
+import type { StoredCases } from './stored-cases.js';
 
 interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
   /** The number of labs that run at once. */

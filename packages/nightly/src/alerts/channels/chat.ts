@@ -1,7 +1,7 @@
 import type { Secret } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
-import { detailsOf, titleOf } from '../alert-text.js';
 import type { Alert } from '../alert-schema.js';
+import { detailsOf, titleOf } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 

@@ -1,7 +1,7 @@
 import { markdownCode, markdownText } from 'aisbf-check/commands';
 import { ServiceError } from 'aisbf-check/runs';
-import { detailsOf, titleOf } from '../alert-text.js';
 import type { Alert } from '../alert-schema.js';
+import { detailsOf, titleOf } from '../alert-text.js';
 import type { Channel } from './channel.js';
 import { type Github, type Issues, issuesOf, unwrapped } from './github-issues.js';
 import { shorten } from './shorten.js';

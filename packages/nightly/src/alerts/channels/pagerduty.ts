@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Cluster } from 'aisbf-check';
-import { detailsOf, titleOf } from '../alert-text.js';
 import type { Alert } from '../alert-schema.js';
+import { detailsOf, titleOf } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 

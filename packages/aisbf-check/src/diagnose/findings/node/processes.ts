@@ -6,11 +6,11 @@ import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../
 import { probeTokenOften } from '../../describe/follow-up.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { isUnknownToken } from '../../facts/case-kinds.js';
+import { seriesIn } from '../../facts/failure-patterns.js';
 import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase } from '../../facts/other-database.js';
 import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
-import { seriesIn } from '../../facts/failure-patterns.js';
 import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.js';
