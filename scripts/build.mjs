@@ -65,10 +65,10 @@ const NOT_LOADED = [
 const PLAIN = ['cli-highlight', 'node-emoji'];
 /** Small modules that several commands share, and that import no package. They go into the same file as the next. */
 const SMALL =
-  /aisbf-check[\\/]src[\\/](cli[\\/](process[\\/](io|exit-codes|interrupt)|output[\\/]short-path)|model[\\/](case-id|fingerprint|key|package-info|redacted)|report[\\/](json|one-line|progress|style)|cluster-file[\\/](addresses|problem|read-text|typed-signs)|record[\\/](body-cap|make-folder|scope-of-run)|changes[\\/]against[\\/]acceptances|probe[\\/]transports[\\/]error-codes|diagnose[\\/]policy[\\/]finding-aliases)\.ts$|es-toolkit[\\/].*[\\/](difference|groupBy|intersection|mapValues|maxBy|partition|sumBy|uniq|uniqBy)\.mjs$/;
+  /aisbf-check[\\/]src[\\/](cli[\\/](process[\\/](io|exit-codes|interrupt)|output[\\/]short-path)|model[\\/](case-id|fingerprint|key|package-info|redacted)|report[\\/](json|one-line|progress|style)|cluster-file[\\/](addresses|problem|read-text|typing-mistakes)|record[\\/](body-cap|make-folder|scope-of-run)|changes[\\/]against[\\/]acceptances|probe[\\/]transports[\\/]error-codes|diagnose[\\/]policy[\\/]finding-aliases)\.ts$|es-toolkit[\\/].*[\\/](difference|groupBy|intersection|mapValues|maxBy|partition|sumBy|uniq|uniqBy)\.mjs$/;
 /** What every run prints with. Rolldown would make a file of each: two milliseconds a file. `--help` loads it too: none may import a check. */
 const TEXT_REPORT =
-  /aisbf-check[\\/]src[\\/]report[\\/](failing-cases|repeat|grid|grid-data|headline|single-node|terminal-notes|coverage|check-summary|truncation|finding-text|convergence|proxy-text|handshake|wrap|terminal-text)\.ts$/;
+  /aisbf-check[\\/]src[\\/]report[\\/](failing-cases|repeat|grid|grid-data|headline|single-node|terminal-notes|coverage|check-summary|truncation|finding-text|convergence|proxy-text|openssl-command|wrap|terminal-text)\.ts$/;
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = (name) => join(root, 'packages', name);
 const core = folder('aisbf-check');
