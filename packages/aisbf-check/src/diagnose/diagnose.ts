@@ -1,6 +1,6 @@
 import { isEqual, once, partition } from 'es-toolkit';
 import { casesNamed, didNotPass, unique } from '../judge/result-queries.js';
-import type { RunView } from '../judge/run-view.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
@@ -35,6 +35,10 @@ import { attachSpecsToClaims } from './specs/known-causes.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 
+// The entry point of the diagnosis. A claim is a proposed finding together with the ids of the test cases that it `explains`.
+// Built-in checks are diagnosed first. Specs, which are the user's own test files, are then matched with the causes that were found.
+
+/** Completes a claim to a finding: adds its failure counts, its checks, and the command to run next. */
 function findingOf(view: RunView, claim: Claim): Finding {
   const { facts: _facts, ...finding } = claim.finding;
   const next = once(() => finding.next ?? failedRequest(view, claim) ?? decisiveRequest(view, claim));
@@ -53,13 +57,17 @@ function findingOf(view: RunView, claim: Claim): Finding {
 
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
+/** Collects the claims of these rules. A run from several machines is diagnosed for each machine (vantage point), and the claims are combined. */
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
   const claimsFrom = (vantage: RunView): readonly Claim[] =>
     rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withAspects(vantage, claim));
   return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
 }
 
-/** Returns the claims (proposed findings) of the rules, after conflicts between them are resolved. */
+/**
+ * Returns the claims of the rules, after conflicts between them are resolved. Exclusive rules run first, and the test cases that they explain
+ * are hidden from the other rules.
+ */
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
@@ -75,7 +83,7 @@ interface Claims {
   readonly all: () => readonly Claim[];
 }
 
-/** Adds claims for the failed probes that no failed test case stands for: those that skipped a route, and those that passed at the second try. */
+/** Adds claims for failed probes that led to no failed test case: their route was skipped instead, or their test passed at the second try. */
 function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const known = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
   const explained = explainedBy(claims);
@@ -87,21 +95,27 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const builtIn = withoutSpecs(view);
   const byRules = claimsByRules(builtIn, rules);
   const all = once(() => {
-    const located = locatedClaims(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
-    const ofChecks = [...byRules, ...located].map((claim) => withSeverityOfRoutes(builtIn, claim));
-    const claims = attachSpecsToClaims(view, ofChecks);
+    const byFailureRates = locatedClaims(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
+    const builtInClaims = [...byRules, ...byFailureRates].map((claim) => withSeverityOfRoutes(builtIn, claim));
+    const claims = attachSpecsToClaims(view, builtInClaims);
     return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
   });
   return { byRules, all };
 }
 
-/** A warning does not fail the run, so it cannot excuse a declared route or a spec that has no result. */
-function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
-  if (finding.severity !== 'warning' || finding.waived !== null) return cells;
-  return casesNamed(view, cells).flatMap((testCase) => (mustHaveResult(view, testCase) && didNotPass(testCase) ? [] : testCase.id));
+/**
+ * Returns the test cases that count as explained by a cause. A warning does not fail the run, so it cannot excuse a test case that did not
+ * pass although it must have a result, such as one of a declared route or a spec.
+ */
+function excusedBy(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
+  if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
+  const needsStrongerFinding = (testCase: JudgedCase): boolean => mustHaveResult(view, testCase) && didNotPass(testCase);
+  return casesNamed(view, caseIds)
+    .filter((testCase) => !needsStrongerFinding(testCase))
+    .map(({ id }) => id);
 }
 
-/** True if a finding says only that some requests fail at a component, in no order. That rests on failure rates alone. */
+/** True if a finding says only that some requests fail at a component, with no regularity. Such a finding rests on failure rates alone. */
 const hasNoKnownPattern = ({ id, pattern }: Finding): boolean => id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
 
 /** Returns the fewest checks that reproduce a finding. Returns undefined if that takes all checks, or if its rule suggests a better command. */
@@ -129,6 +143,7 @@ export function diagnoseFully(
   now: Date,
   rules: readonly Rule[] = allRules,
 ): Diagnosis & { readonly causes: readonly Cause[] } {
+  // A shard ran only a part of the test cases, so it has a diagnosis of its own.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
   const builtIn = withoutSpecs(view);
@@ -143,12 +158,13 @@ export function diagnoseFully(
   const causes = claims.flatMap((claim, index): readonly Cause[] => {
     const finding = findings[index];
     if (finding === undefined) return [];
+    const restsOnFailureRates = isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(finding);
     return [
       {
         finding,
         cells: claim.explains,
         restsOn: claim.restsOn,
-        ...((isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(finding)) && { isCorrelation: true }),
+        ...(restsOnFailureRates && { isCorrelation: true }),
         ...(finding.id === 'requests-fail' && { isGeneral: true }),
       },
     ];

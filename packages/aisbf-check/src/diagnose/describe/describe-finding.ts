@@ -10,21 +10,29 @@ export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' 
 
 type Values = Readonly<Record<string, string | number>>;
 
+/** Chooses the grammatical form of a text: the one for a single suspect, for several, or for the whole cluster. */
 function formFor(text: Text, suspects: readonly Suspect[]): string {
   if (typeof text === 'string') return text;
   if (suspects.some(({ factor }) => factor === 'everything')) return text.all ?? text.one;
-  return (suspectNames(suspects).length > 1 ? text.several : undefined) ?? text.one;
+  const hasSeveral = suspectNames(suspects).length > 1;
+  return hasSeveral ? (text.several ?? text.one) : text.one;
 }
 
-const fill = (text: string, values: Values): string => text.replace(PLACEHOLDER, (gap, name: string) => String(values[name] ?? gap));
+/** Replaces each `{name}` in a text with its value. A placeholder without a value stays as it is. */
+const fill = (text: string, values: Values): string =>
+  text.replace(PLACEHOLDER, (placeholder, name: string) => String(values[name] ?? placeholder));
 
-/** Fills in the texts of a finding from its definition and variants. The title names at most 2 suspects, and `firstCheck` names all. */
+/**
+ * Builds the texts of a finding from its definition and the chosen variants, which override parts of that definition.
+ * The title names at most 2 suspects (components that may be at fault). The first troubleshooting step, `firstCheck`, names all.
+ */
 export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
   const { id, values } = named;
   const definition = definitionOf(id);
-  const chosen = 'variants' in named ? named.variants : [named.variant, named.refinement];
-  const variants = chosen.map((name) => definition.variants?.[name ?? '']);
+  const variantNames = 'variants' in named ? named.variants : [named.variant, named.refinement];
+  const variants = variantNames.map((name) => (name === undefined ? undefined : definition.variants?.[name]));
   const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign({}, definition, ...variants);
+  // Likely causes belong to one title, so a variant that changes the title does not inherit them.
   const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;
   const names = suspectNames(suspects);
   const [short, full] = [briefly(names), inFull(names)];

@@ -12,11 +12,13 @@ export interface Parties {
 }
 
 interface Advice {
-  /** Completes the words "fail with". */
+  /** How a sentence names the error, for example "a TLS error" in "requests fail with a TLS error". */
   readonly name: string;
   /** True if the error points to the node itself, or to its link to a provider that may be healthy. */
   readonly isInfrastructure?: true;
+  /** Returns the first thing that the user should try. */
   readonly firstCheck: (parties: Parties) => string;
+  /** Returns the possible causes, each with a way to confirm it. */
   readonly likely?: (parties: Parties) => readonly LikelyCause[];
 }
 

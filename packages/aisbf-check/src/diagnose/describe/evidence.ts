@@ -7,22 +7,28 @@ import type { Claim } from '../rule.js';
 import { countedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
+// Counts the failures that support a claim, which is a proposed finding. The counts compare test cases that involve the claim's suspects
+// (`culprits`) with controls: test cases that are alike, but do not involve the suspects.
+
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(failed).length, of: cases.length });
 
-/** Groups the evaluated test cases by some fields of their names. The groups are cached, because many findings use the same fields. */
-const judgedBy = oncePer((view: RunView) => {
-  const cases = view.cells.filter(judged);
+/**
+ * Returns a function that groups the evaluated test cases of a run by some of their identifying fields, such as check and route.
+ * The groups are cached, because many findings use the same fields.
+ */
+const caseGrouperFor = oncePer((view: RunView) => {
+  const evaluatedCases = view.cells.filter(judged);
   const cache = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
-    const known = cache.get(fields.join());
-    if (known !== undefined) return known;
-    const groups = groupedBy(cases, ({ cell }) => nameBy(fields, cell));
+    const cached = cache.get(fields.join());
+    if (cached !== undefined) return cached;
+    const groups = groupedBy(evaluatedCases, (testCase) => nameBy(fields, testCase.cell));
     cache.set(fields.join(), groups);
     return groups;
   };
 });
 
-/** Whether each control differs from some failure in the suspects alone. A global token and a user's token call different paths. */
+/** True if each control differs from some failure only in the suspects. */
 function areEqualButForSuspects(
   view: RunView,
   failures: readonly JudgedCase[],
@@ -30,6 +36,7 @@ function areEqualButForSuspects(
   suspects: readonly Suspect[],
 ): boolean {
   const fields = fieldsWithout(suspects);
+  // The kind of token is part of the request, because a global token and a user's token call different paths.
   const requestOf = ({ cell }: JudgedCase): string => `${nameBy(fields, cell)} ${isUser(view, cell.identity)}`;
   const failedRequests = new Set(failures.map(requestOf));
   return controls.every((control) => failedRequests.has(requestOf(control)));
@@ -41,20 +48,22 @@ function areEqualButForSuspects(
  * For a claim that compares with `same-checks`, it counts all evaluated test cases of the same checks.
  */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
-  const { culprits, facts } = finding;
-  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(culprits);
+  const { culprits: suspects, facts } = finding;
+  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(suspects);
   const failures = casesNamed(view, explains).filter(failed);
-  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
+  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, suspects));
   // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
-  const names = new Set((failuresOfSuspects.length > 0 ? failuresOfSuspects : failures).map(({ cell }) => nameBy(fields, cell)));
-  const comparable = judgedBy(view)(fields);
-  const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));
-  const counted = population.filter((testCase) => involvesSuspects(testCase, culprits));
-  const inside = tally(counted);
-  const controls = population.filter((testCase) => !involvesSuspects(testCase, culprits));
+  const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
+  const groupKeys = new Set(relevantFailures.map(({ cell }) => nameBy(fields, cell)));
+  const groups = caseGrouperFor(view)(fields);
+  const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, suspects));
+  const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, suspects));
+  const inside = tally(withSuspects);
+  const controls = comparable.filter((testCase) => !involvesSuspects(testCase, suspects));
   const outside = tally(controls);
-  if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
-  const differsOtherwise = !areEqualButForSuspects(view, counted.filter(failed), controls, culprits);
-  const counts = countsSentence({ inside, outside }, culprits, { ...countedTests(view, counted, finding), differsOtherwise });
+  // Only some findings open their facts with a sentence that states these counts.
+  if (!leadsWithCounts({ inside, outside }, suspects)) return { inside, outside, facts };
+  const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(failed), controls, suspects);
+  const counts = countsSentence({ inside, outside }, suspects, { ...countedTests(view, withSuspects, finding), differsOtherwise });
   return { inside, outside, facts: [counts, ...facts] };
 }

@@ -6,13 +6,15 @@ import { destinationName } from '../../model/key.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** The result of a failed request, and that of the same request on a healthy node (`control`). It tells users what to expect when they repeat it. */
+/** Tells users what to expect when they repeat a failed request by hand. */
 export interface Expectation {
-  /** A status, or `no response`. */
+  /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
-  /** The same request was sent to this address `of` times, and got that result this many times. */
+  /** How many of the equal requests to this address got that result. */
   readonly times: number;
+  /** How many equal requests were sent to this address. */
   readonly of: number;
+  /** A node on which the same request got a healthy response, with that response's status. */
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
@@ -30,6 +32,7 @@ const byShapeAndAddress = oncePer((view: RunView) => {
   return new Map(shapes.map(([shape, equal]) => [shape, groupedBy(equal, ({ request }) => destinationName(request.to))]));
 });
 
+/** The keys of the requests that decided a passed test case. The deciding request is the first item of a result's evidence. */
 const passedKeys = oncePer((view: RunView) => new Set(view.cells.filter(passed).map(({ verdict }) => verdict.evidence[0])));
 
 export const resultOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
@@ -41,15 +44,15 @@ export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =
 /** Compares the result of a request with the results of the same request, at the same address and on other nodes. */
 export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   const byAddress = byShapeAndAddress(view).get(shapeOf(exchange.request));
-  const here = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
+  const atSameAddress = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
   const result = resultOf(exchange);
-  const differs = (one: Exchange): boolean => resultOf(one) !== result && isHealthy(view, one);
-  const node = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(differs))?.id;
-  const status = byAddress?.get(node ?? '')?.[0]?.http?.status;
+  const isHealthyInstead = (other: Exchange): boolean => resultOf(other) !== result && isHealthy(view, other);
+  const node = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
+  const status = node === undefined ? undefined : byAddress?.get(node)?.[0]?.http?.status;
   return {
     result,
-    times: here.filter((one) => resultOf(one) === result).length,
-    of: here.length,
+    times: atSameAddress.filter((other) => resultOf(other) === result).length,
+    of: atSameAddress.length,
     control: node === undefined || status === undefined ? undefined : { node, status },
   };
 }
@@ -60,7 +63,8 @@ export function expectationOf(view: RunView, exchange: Exchange): Expectation {
  */
 export function commentOf({ result, times, of, control }: Expectation): string {
   const share = times === of ? '' : ` in ${times} of ${of}`;
-  return `; # ${result} here${share}${control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`}`;
+  const comparison = control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`;
+  return `; # ${result} here${share}${comparison}`;
 }
 
 /** Returns the shell comment for a command that repeats the selected requests. It is empty if no status shows a failure. */

@@ -4,13 +4,14 @@ import type { Json } from '../../model/test-result.js';
 import { inFull } from './suspect-names.js';
 
 /**
- * Helpers that put the data of results into lines of evidence. An old record may lack a value, so each helper returns undefined in that case,
- * and `fact` then drops the whole line.
+ * Helpers that format the data of test results as facts: the lines of evidence that a finding shows. A record of an older release may lack a
+ * value. A helper then returns undefined, and the template tag `fact` drops the whole line.
  */
 
 /** A field of the data of a result, or a function that reads a value from a test case. */
 type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
 
+/** One test case or several. Each has its identifying fields in `cell` and its result in `verdict`. */
 type Cases = JudgedCase | readonly JudgedCase[];
 
 /** A template literal that is undefined if one of its values is. */
@@ -19,12 +20,14 @@ export const fact = (parts: TemplateStringsArray, ...values: readonly (string | 
 
 export const factIf = (condition: boolean, line: string | undefined): string | undefined => (condition ? line : undefined);
 
-/** The first distinct lines. */
+/** Returns the first `limit` distinct lines. */
 export const atMost = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
   unique(lines.filter((line) => line !== undefined)).slice(0, limit);
 
-const valuesIn = (cases: Cases, source: Source): readonly Json[] =>
-  [cases].flat().flatMap((testCase) => (typeof source === 'string' ? testCase.verdict.data[source] : source(testCase)) ?? []);
+function valuesIn(cases: Cases, source: Source): readonly Json[] {
+  const read = (testCase: JudgedCase) => (typeof source === 'string' ? testCase.verdict.data[source] : source(testCase));
+  return [cases].flat().flatMap((testCase) => read(testCase) ?? []);
+}
 
 /** Flattens lists. Each entry of a map becomes `key (values)`. */
 function itemsOf(value: Json): readonly string[] {
@@ -80,10 +83,10 @@ export const identityNames = (cases: Cases): string | undefined => listed(cases,
 
 export const resultCodes = (cases: Cases): string | undefined => listed(cases, ({ verdict }) => verdict.code);
 
-/** The checks' own sentences. */
+/** Returns the distinct reasons that the checks gave for these results. */
 export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
 
-/** Fills a placeholder of a title or first check from the failures of a match. */
+/** Returns a function that lists a value of a finding's failed test cases. It supplies a `{placeholder}` in the finding's texts. */
 export const fromFailures =
   (source: Source) =>
   ({ failures }: { readonly failures: readonly JudgedCase[] }): string | undefined =>

@@ -1,7 +1,7 @@
 import { sortBy } from 'es-toolkit';
 import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { casesNamed, failed, failedWith } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName, digest } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -11,10 +11,16 @@ import type { Claim } from '../rule.js';
 import { curlOf } from './curl.js';
 import { commentOf, type Expectation, expectationOf, isHealthy, resultOf, sentIn } from './expectation.js';
 
+// Chooses the failed request that best demonstrates a claim (a proposed finding), and turns it into a curl command for the user.
+// The claim's `culprits` are its suspects, each with a kind (`factor`) and a name (`level`).
+
+/** A request that could be shown. It got its result in `times` out of `of` attempts, and `control` is a node where it worked. */
 type Candidate = Expectation & { readonly exchange: Exchange };
 
-/** A loop repeats the request until this many failures are expected. It then shows no failure in only 2% of tries. */
+/** For an intermittent fault, the command loops until this many failures are expected. Only 2% of such loops then show no failure. */
 const EXPECTED_FAILURES = 4;
+/** The number of hex digits of the nonce in a chat's prompt. */
+const NONCE_LENGTH = 20;
 const MAX_REPEATS = 100;
 
 /** True if the request changes nothing, and needs no session, temporary token, client address or burst of other requests. */
@@ -32,28 +38,34 @@ function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
   return suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
 }
 
+/** Returns a key that is equal for similar requests: those with the same target, method, kind of chat and kind of token. */
 const familyOf = ({ to, method, chat, bearer }: HttpRequest): string => `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
 
-/** True if repeating the request is likely to fail again. A single failure does not show that if the fault may be intermittent. */
+/** True if repeating the request is likely to fail again. */
 function failsAgain(view: RunView, { exchange: { request }, result, times, of }: Candidate, { comparedWith }: Claim): boolean {
-  // A loop of chats would cost money, and may put a provider into cooldown.
-  if (times < of) return times > 1 && request.effect === 'read' && request.bodyBytes === undefined;
-  if (of > 2 || request.bodyBytes !== undefined || (comparedWith !== 'same-checks' && request.to.kind === 'node')) return true;
-  const family = sentIn(view).filter((one) => familyOf(one.request) === familyOf(request));
-  return family.length > 1 && family.every((one) => resultOf(one) === result);
+  const testsBodySize = request.bodyBytes !== undefined;
+  // A request that fails only sometimes needs a loop. A loop of chats would cost money, and may put a provider into cooldown.
+  if (times < of) return times > 1 && request.effect === 'read' && !testsBodySize;
+  const mayBeIntermittent = comparedWith === 'same-checks' || request.to.kind !== 'node';
+  if (of > 2 || testsBodySize || !mayBeIntermittent) return true;
+  // 1 or 2 failures may be chance, so all similar requests must have failed in the same way.
+  const family = sentIn(view).filter((other) => familyOf(other.request) === familyOf(request));
+  return family.length > 1 && family.every((other) => resultOf(other) === result);
 }
 
+/** Returns the repeatable requests to the suspects whose status alone shows the failure. */
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
   const failures = casesNamed(view, explains).filter((testCase) => failed(testCase) && involvesSuspects(testCase, culprits));
   // If a node accepted a request that it should have rejected, that success is the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
+  // The evidence of a result lists the keys of its requests. The first request decided the result.
   const decisive = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
   const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
   const isAtSuspect = ({ request: { to } }: Exchange) =>
     addresses.length === 0 ? to.kind === 'node' : addresses.includes(destinationName(to));
-  const isVisible = ({ exchange, control }: Candidate): boolean => {
+  const statusShowsFailure = ({ exchange, control }: Candidate): boolean => {
     const { request, http } = exchange;
     if (intrusions.length > 0) return decisive.has(request.key) && http?.status === 200;
     if (control !== undefined) return decisive.has(request.key) || !isHealthy(view, exchange);
@@ -64,13 +76,13 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
   return httpExchanges([...keys].flatMap((key) => view.seen.get(key) ?? []))
     .filter((one) => isRepeatable(one) && isAtSuspect(one))
     .map((exchange) => ({ ...expectationOf(view, exchange), exchange }))
-    .filter(isVisible);
+    .filter(statusShowsFailure);
 }
 
 /** Replaces the nonce in a chat's prompt. The original may be in the response cache by now, and differs between shards. */
 function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
   if (request.chat === undefined || request.body === undefined) return request;
-  const nonce = digest([record.started.seed, request.to], 20);
+  const nonce = digest([record.started.seed, request.to], NONCE_LENGTH);
   return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(/(?<=aisbf-check )[0-9a-f]{20}/, nonce)) };
 }
 
@@ -80,7 +92,8 @@ export const repeatChat = (view: RunView, request: HttpRequest): string | undefi
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
-  const testCase = casesNamed(view, explains).find((one) => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of);
+  const isAlwaysMalformed = (one: JudgedCase): boolean => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of;
+  const testCase = casesNamed(view, explains).find(isAlwaysMalformed);
   const exchange = testCase && decisiveExchange(view, testCase);
   if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
   const command = curlOf(exchange.request, view.ctx.cluster);
@@ -88,12 +101,16 @@ function malformedRead(view: RunView, { explains }: Claim): string | undefined {
 }
 
 /**
- * Returns a shell command that repeats a failed request of the claim, with the expected result as a comment. Returns undefined if no single
- * status shows the failure, as with a copy of the database or a slow provider. It also does so for a store, whose own error says more.
+ * Returns a shell command that repeats a failed request of the claim, with the expected result as a comment.
+ * Returns undefined if no single status shows the failure, as with a slow provider.
  */
 export function failedRequest(view: RunView, claim: Claim): string | undefined {
-  if (view.vantages !== undefined || claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting'))
-    return undefined;
+  const ranOnSeveralMachines = view.vantages !== undefined;
+  // The error message of MySQL or Redis says more than a request to a node.
+  const blamesStoreOrSetting = claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
+  if (ranOnSeveralMachines || blamesStoreOrSetting) return undefined;
+  // Prefers, in this order: a healthy node to compare with, a read, no padded body, status 200 on the healthy node, no token,
+  // a high failure rate, and few providers.
   const best = sortBy(candidatesOf(view, claim), [
     ({ control }) => Number(control === undefined),
     ({ exchange }) => Number(exchange.request.effect !== 'read'),
@@ -111,5 +128,6 @@ export function failedRequest(view: RunView, claim: Claim): string | undefined {
   });
   if (command === undefined) return undefined;
   const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * of) / times));
-  return `${times < of ? `for i in $(seq ${repeats}); do ${command}; done` : command}${commentOf(best)}`;
+  const commandOrLoop = times < of ? `for i in $(seq ${repeats}); do ${command}; done` : command;
+  return `${commandOrLoop}${commentOf(best)}`;
 }

@@ -10,17 +10,21 @@ import type { TestCase } from '../../model/test-case.js';
 import { curlTarget } from './curl.js';
 import { commentOn } from './expectation.js';
 
-/** Builds the shell commands that findings suggest to run next. They refer to secrets by variable or file, so they run as printed. */
+// Builds the shell commands that findings suggest to run next. The commands refer to secrets by variable or file, so they run as printed.
+// The cluster's `entry` is its load balancer.
 
 /** Returns the shell expression that reads a secret, for use inside double quotes. */
 const shellSecret = ({ name }: Secret): string => (/^[A-Za-z_]\w*$/.test(name) ? `$${name}` : `$(head -n 1 ${quoted(name)})`);
 
 export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find((one) => one.id === node)?.url ?? '';
 
+/** Returns a curl command for a path below the URL `base`, with the connection options that the cluster file declares for that URL. */
 function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: Secret | undefined): string {
   const authorization = token === undefined ? '' : `-H "Authorization: Bearer ${shellSecret(token)}" `;
-  const { url, words } = curlTarget([...cluster.nodes, cluster.entry].find((one) => one?.url === base) ?? { url: base }, path, cluster);
-  return `curl -sS -i -m 10 ${words.map((word) => `${word} `).join('')}${authorization}${quoted(url)}`;
+  const target = [...cluster.nodes, cluster.entry].find((declared) => declared?.url === base) ?? { url: base };
+  const { url, words } = curlTarget(target, path, cluster);
+  const options = words.map((word) => `${word} `).join('');
+  return `curl -sS -i -m 10 ${options}${authorization}${quoted(url)}`;
 }
 
 /** Returns a shell comment with the result that this GET request had in the run. `address` is a node id or `balancer`. */
@@ -28,13 +32,15 @@ function resultComment(view: RunView, address: string, path: string, token: Secr
   const id = view.ctx.cluster.identities.find((one) => one.token === token)?.id;
   const hasToken = ({ bearer }: HttpRequest) =>
     id === undefined ? bearer.kind === 'none' : bearer.kind === 'identity' && bearer.id === id;
-  return commentOn(view, (one) => one.method === 'GET' && one.path === path && destinationName(one.to) === address && hasToken(one));
+  const isSameRequest = (request: HttpRequest): boolean =>
+    request.method === 'GET' && request.path === path && destinationName(request.to) === address && hasToken(request);
+  return commentOn(view, isSameRequest);
 }
 
 const readNode = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
   `${curl(view, urlOf(view, node), path, token)}${resultComment(view, node, path, token)}`;
 
-/** Chooses the health endpoint, or the public root if that needs a global token and none is declared. Healthy nodes reject a user's token there. */
+/** Returns the path and token for a health request. If the health endpoint needs a global token and none is declared, the public root is used. */
 function healthRead(view: RunView): readonly [path: string, token: Secret | undefined] {
   const { health, root } = view.ctx.contract.endpoints;
   if (health.auth === 'open') return [health.path, undefined];
@@ -51,7 +57,8 @@ export const probeHealth = (view: RunView, node: string): string => readNode(vie
 export function probeBalancer(view: RunView, times: number, pauseSeconds = 0): string {
   const { path } = view.ctx.contract.endpoints.root;
   const request = curl(view, view.ctx.cluster.entry?.url ?? '', path, undefined);
-  return `for i in $(seq ${times}); do ${request}; ${pauseSeconds === 0 ? '' : `sleep ${pauseSeconds}; `}done${resultComment(view, 'balancer', path, undefined)}`;
+  const pause = pauseSeconds === 0 ? '' : `sleep ${pauseSeconds}; `;
+  return `for i in $(seq ${times}); do ${request}; ${pause}done${resultComment(view, 'balancer', path, undefined)}`;
 }
 
 /** Returns a loop that repeats a GET request through the balancer. It sends this tool's User-Agent, because a firewall may filter on it. */
@@ -67,11 +74,16 @@ export function probeChat(view: RunView, { key, to, path, bearer, body }: HttpRe
   const { cluster } = view.ctx;
   const base = (to.kind === 'node' ? urlOf(view, to.id) : cluster.entry?.url) ?? '';
   const token = cluster.identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
-  const { model = '', stream } = z.looseObject({ model: z.string(), stream: z.boolean().optional() }).partial().catch({}).parse(body);
-  const more = stream === true ? ',"stream":true' : '';
-  const beginning = `{"model":${JSON.stringify(model)}${more},"messages":[{"role":"user","content":"Count to ten. `;
-  const json = `'${beginning.replaceAll("'", `'\\''`)}'$(date +%s%N)'"}]}'`;
-  return `${curl(view, base, path, token).replace('-m 10', "-N -m 60 -w '\\n%{http_code} after %{time_total} s\\n'")} -H 'content-type: application/json' -d ${json}${commentOn(view, (one) => one.key === key)}`;
+  const chatBody = z.looseObject({ model: z.string(), stream: z.boolean().optional() }).partial().catch({});
+  const { model = '', stream } = chatBody.parse(body);
+  const streamField = stream === true ? ',"stream":true' : '';
+  const jsonStart = `{"model":${JSON.stringify(model)}${streamField},"messages":[{"role":"user","content":"Count to ten. `;
+  const escapedStart = jsonStart.replaceAll("'", `'\\''`);
+  // The shell appends the current time to the prompt, so that the response cache cannot serve it.
+  const json = `'${escapedStart}'$(date +%s%N)'"}]}'`;
+  const timedCurl = curl(view, base, path, token).replace('-m 10', "-N -m 60 -w '\\n%{http_code} after %{time_total} s\\n'");
+  const comment = commentOn(view, (request) => request.key === key);
+  return `${timedCurl} -H 'content-type: application/json' -d ${json}${comment}`;
 }
 
 /** Returns a command that repeats a GET request, and prints how many bytes arrive within 10 seconds. */
@@ -94,7 +106,7 @@ export function probeMisdelivery(view: RunView, owner: string | undefined, path:
 /** Makes a curl command print only the status, for use in loops. */
 const printingStatus = (command: string): string => command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code}\\n'");
 
-const rootOf = (view: RunView, node: string): string => curl(view, urlOf(view, node), view.ctx.contract.endpoints.root.path, undefined);
+const curlRoot = (view: RunView, node: string): string => curl(view, urlOf(view, node), view.ctx.contract.endpoints.root.path, undefined);
 
 /** Makes a curl command print only the status and the size of the response. */
 const printingSize = (command: string): string =>
@@ -106,10 +118,11 @@ export const probeHealthOften = (view: RunView, node: string): string =>
 
 /** Returns a loop that probes a node once a second for a minute. */
 export const probeOften = (view: RunView, node: string): string =>
-  `for i in $(seq 60); do ${printingStatus(rootOf(view, node))}; sleep 1; done; # only 200 on a healthy node`;
+  `for i in $(seq 60); do ${printingStatus(curlRoot(view, node))}; sleep 1; done; # only 200 on a healthy node`;
 
+/** Returns a loop that sends `times` concurrent requests to a node. */
 export const probeAtOnce = (view: RunView, node: string, times: number): string =>
-  `for i in $(seq ${times}); do ${printingStatus(rootOf(view, node))} & done; wait; # some 503 here, only 200 on a healthy node`;
+  `for i in $(seq ${times}); do ${printingStatus(curlRoot(view, node))} & done; wait; # some 503 here, only 200 on a healthy node`;
 
 /** Returns a loop that sends a user's token 20 times. Each request opens a new connection, which another worker may take. */
 export function probeTokenOften(view: RunView, node: string): string {
@@ -183,16 +196,18 @@ export function diagnoseAgain(view: RunView, { checks, identity, spec }: Selecti
   );
 }
 
+/** Returns a command that lists the first Redis keys that match a pattern. */
 export const scanKeys = (view: RunView, pattern: string): string =>
   redisCli(view, `--scan --pattern ${quoted(pattern)} --count 100 | head`);
 
-/** Returns a command that prints the certificate of the test case's target: a node, the balancer, or the neighbour that `part` names. */
+/** Returns a command that prints the certificate of a test case's target: a node, the balancer, or a neighbouring environment named by `part`. */
 export function showCertificate({ ctx: { cluster } }: RunView, { node, entry, part }: TestCase): string {
   const neighbour = cluster.neighbours.find(({ name }) => name === part)?.probe;
-  const target = node !== undefined ? cluster.nodes.find(({ id }) => id === node) : entry === 'balancer' ? cluster.entry : neighbour;
+  const targetWithoutNode = entry === 'balancer' ? cluster.entry : neighbour;
+  const target = node === undefined ? targetWithoutNode : cluster.nodes.find(({ id }) => id === node);
   const { hostname, port } = new URL(target?.url ?? 'https://ADDRESS');
   const name = target?.tls?.serverName ?? hostname;
-  const through = opensslProxy(target?.url ?? '', cluster).map((word) => ` ${word}`);
-  const connect = `openssl s_client${through.join('')} -connect ${quoted(`${hostname}:${port === '' ? '443' : port}`)} -servername ${quoted(name)} </dev/null`;
+  const proxyArguments = opensslProxy(target?.url ?? '', cluster).map((word) => ` ${word}`);
+  const connect = `openssl s_client${proxyArguments.join('')} -connect ${quoted(`${hostname}:${port === '' ? '443' : port}`)} -servername ${quoted(name)} </dev/null`;
   return `${connect} | openssl x509 -noout -subject -issuer -dates -ext subjectAltName`;
 }

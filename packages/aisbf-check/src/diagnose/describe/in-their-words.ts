@@ -3,6 +3,7 @@ import { plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 
+/** How a quotation describes a body that has no readable text. */
 const WITHOUT_TEXT = {
   empty: 'an empty response',
   binary: 'with a binary body',
@@ -23,7 +24,7 @@ export function inTheirWords(exchanges: readonly Responded[]): string {
   ].join(' ');
 }
 
-/** Quotes the error responses that these test cases got. Empty if they got none. */
+/** Returns a line of evidence that quotes the error responses of these test cases. The list is empty if they got no such response. */
 export function errorsInTheirWords(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
   const errors = errorResponsesOf(view, cases);
   return errors.length === 0 ? [] : [`responses: ${inTheirWords(errors)}`];

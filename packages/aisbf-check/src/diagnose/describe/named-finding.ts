@@ -1,25 +1,31 @@
 import type { FindingId, KnownDefinition } from '../findings/catalogue.js';
 
-// These types read the placeholders from the texts of each finding, so that the compiler demands a value for each of them.
+// The texts of a finding have placeholders, as in 'MySQL table locked: {tables}'. These types extract the placeholders from each finding's
+// definition, so that the compiler demands a value for each. A variant of a finding overrides some of its texts.
 
+/** A text is a string, or an object with one string for each grammatical form. This is the union of those strings. */
 type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
 
+/** The names in braces: `'{a} and {b}'` gives `'a' | 'b'`. */
 type PlaceholdersIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | PlaceholdersIn<Rest> : never;
 
+/** All strings in the likely causes of a definition or variant. */
 type LikelyTextsOf<Wording> = Wording extends { readonly likely: readonly (infer Cause)[] } ? Cause[keyof Cause] : never;
 
-/** The title, the likely causes and the first check that a variant ends up with. */
+/** The title, likely causes and first troubleshooting step after a variant is applied. A variant with its own title inherits no causes. */
 type TextsOf<Definition extends KnownDefinition, Variant> =
   | (Variant extends { readonly title: infer Title } ? Title : Definition['title'])
   | LikelyTextsOf<Variant extends { readonly title: unknown } | { readonly likely: unknown } ? Variant : Definition>
   | (Variant extends { readonly firstCheck: infer FirstCheck } ? FirstCheck : Definition['firstCheck']);
 
+/** Requires `values` if the texts have placeholders. `{suspect}` and `{suspects}` need no value, because they are filled in automatically. */
 type ValuesFor<Texts, Names extends string = Exclude<PlaceholdersIn<FormsOf<Texts>>, 'suspect' | 'suspects'>> = [Names] extends [never]
   ? { readonly values?: undefined }
   : { readonly values: Readonly<Record<Names, string | number>> };
 
 type VariantsOf<Definition> = Definition extends { readonly variants: infer Variants } ? Variants : Record<never, never>;
 
+/** The valid ways to refer to one finding: without a variant, or with one of its variants. */
 type Named<Definition extends KnownDefinition, Variants = VariantsOf<Definition>> = {
   readonly id: Definition['id'];
   /** A second variant, which is applied after the first. Rules choose it by the error that the failing component returned. */
@@ -30,12 +36,13 @@ type Named<Definition extends KnownDefinition, Variants = VariantsOf<Definition>
 );
 
 /**
- * How a rule names a finding: its id, a variant where the circumstances call for one, and a value for each placeholder. If the id is one of
- * several that have variants, write `variant: undefined` for none, because the compiler tells them apart only by the keys that are written.
+ * How a diagnosis rule refers to a finding: its id, an optional variant, and a value for each placeholder.
+ * If the id is a union of findings that have variants, write `variant: undefined` instead of omitting the key. The compiler needs that key
+ * to narrow the union.
  */
 export type NamedFinding = { [Definition in KnownDefinition as Definition['id']]: Named<Definition> }[FindingId];
 
-/** A finding whose variants and values were computed from a match. Names that are no variant of the finding change nothing. */
+/** A finding whose variants and values were computed at run time, so the compiler cannot check them. Unknown variant names are ignored. */
 export interface MatchedFinding {
   readonly id: FindingId;
   readonly variants: readonly (string | undefined)[];

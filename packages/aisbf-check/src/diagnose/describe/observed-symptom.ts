@@ -6,11 +6,14 @@ import type { Suspect, Symptom } from '../../model/finding.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 
-/** True if every request of a client goes through a suspect: the balancer alone, or all nodes together. */
+/**
+ * True if every request of a client goes through a suspect: the balancer alone, or all nodes together.
+ * A suspect has a kind (`factor`) and a name (`level`). The balancer's kind is `entry`.
+ */
 function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean {
-  const nodes = suspects.flatMap(({ factor, level }) => (factor === 'node' ? level : []));
-  if (nodes.length === 0) return suspects.some(({ factor }) => factor === 'entry');
-  return suspects.length === nodes.length && nodesOf(view).every((node) => nodes.includes(node));
+  const suspectedNodes = suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
+  if (suspectedNodes.length === 0) return suspects.some(({ factor }) => factor === 'entry');
+  return suspects.length === suspectedNodes.length && nodesOf(view).every((node) => suspectedNodes.includes(node));
 }
 
 /** Whether a test sent several requests to its address, of which some succeeded and some did not. */
@@ -22,16 +25,20 @@ function failedInPart(view: RunView, testCase: JudgedCase): boolean {
   return successes.includes(true) && successes.includes(false);
 }
 
+/** True if, in the checks that have these failures, at least one request that involves the suspects succeeded. */
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
   const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOf(view, check));
   return tests.some((testCase) => involvesSuspects(testCase, suspects) && (passed(testCase) || failedInPart(view, testCase)));
 }
 
-/** Returns the symptom of a finding, or null if the run contradicts it. "Every other request fails" needs both failures and successes. */
-export function observedSymptom(view: RunView, { finding: { symptom, culprits }, explains }: Claim): Symptom | null {
+/**
+ * Returns the symptom of a proposed finding, or null if the run contradicts that symptom.
+ * Only "every other request fails" is verified: the run must have both failures and successes.
+ */
+export function observedSymptom(view: RunView, { finding: { symptom, culprits: suspects }, explains }: Claim): Symptom | null {
   const failures = casesNamed(view, explains).filter(failed);
   if (symptom !== 'every-other-request-fails' || failures.length === 0) return symptom;
-  const noneFails = failures.every(cameLate);
-  const allFail = standsInEveryPath(view, culprits) && !someSucceed(view, failures, culprits);
-  return noneFails || allFail ? null : symptom;
+  const areOnlyLate = failures.every(cameLate);
+  const allFail = standsInEveryPath(view, suspects) && !someSucceed(view, failures, suspects);
+  return areOnlyLate || allFail ? null : symptom;
 }

@@ -11,33 +11,41 @@ import type { Claim } from '../rule.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
 import { inTheirWords } from './in-their-words.js';
 
-/** Returns the error responses behind a claim. If all test cases over a provider were skipped, it uses the direct chats that preceded them. */
+// Adds a quoted error message, and advice that fits it, to a claim (a proposed finding).
+
+/**
+ * Returns the error responses of the failed test cases that support a claim. A provider that fails its first direct chats has all its test
+ * cases skipped, so the errors of those chats are the fallback.
+ */
 function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly Responded[] {
-  const ofCases = errorResponsesOf(view, casesNamed(view, restsOn ?? explains).filter(failed));
-  if (ofCases.length > 0) return ofCases;
+  const errorsOfCases = errorResponsesOf(view, casesNamed(view, restsOn ?? explains).filter(failed));
+  if (errorsOfCases.length > 0) return errorsOfCases;
   const suspected = (kind: FactorName): readonly string[] =>
-    finding.culprits.flatMap(({ factor, level }) => (factor === kind ? level : []));
+    finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level: name }) => name);
   const nodes = suspected('node');
   return suspected('provider')
     .flatMap((provider) => failedCallsTo(view, provider))
     .filter(({ request }) => nodes.length === 0 || nodes.includes(request.factors.node ?? ''));
 }
 
-function onlyOf(names: readonly (string | undefined)[]): string | undefined {
+/** Returns the name if all defined names are the same, and undefined otherwise. */
+function commonName(names: readonly (string | undefined)[]): string | undefined {
   const [first, ...others] = unique(names.filter((name) => name !== undefined));
   return others.length === 0 ? first : undefined;
 }
 
-/** True if the nodes only relay what a provider responded. A proxy's status comes from the nodes' own side. */
+/** True if the nodes only relay a status that a provider returned. A proxy error never counts: the nodes' own outbound proxy returns it. */
 const areRelayed = (id: QuotedErrorClass, errors: readonly Responded[]): boolean =>
   id !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
+/** Names who called whom, and who wrote the error message, for use in the advice. */
 function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties {
-  const node = onlyOf(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
-  const provider = onlyOf(errors.map(({ request }) => request.factors.provider));
+  const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
+  const provider = commonName(errors.map(({ request }) => request.factors.provider));
   const target = 'the host in the error';
   const authors = errors.map(({ reading }) => reading.author);
-  switch (authors.includes('provider') ? 'provider' : onlyOf(authors)) {
+  const mainAuthor = authors.includes('provider') ? 'provider' : commonName(authors);
+  switch (mainAuthor) {
     case 'provider': {
       const name = provider === undefined ? 'a provider' : `provider ${provider}`;
       return { caller: node, target: `the endpoint of ${name}`, speaker: areRelayed(id, errors) ? name : node };
@@ -53,11 +61,11 @@ function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties 
   }
 }
 
-/** Reports cut the evidence short, so the quotation comes first. */
-function withQuotationFirst(facts: readonly string[], all: readonly Responded[]): readonly string[] {
-  const quotation = mostFrequentResponse(all)?.quotation ?? '';
+/** Moves the facts that quote the error to the front, or adds such a fact. Reports show only the first few facts. */
+function withQuotationFirst(facts: readonly string[], errors: readonly Responded[]): readonly string[] {
+  const quotation = mostFrequentResponse(errors)?.quotation ?? '';
   const [quoting, others] = partition(facts, (line) => line.includes(quotation));
-  return [...(quoting.length > 0 ? quoting : [`responses: ${inTheirWords(all)}`]), ...others];
+  return [...(quoting.length > 0 ? quoting : [`responses: ${inTheirWords(errors)}`]), ...others];
 }
 
 /**
@@ -66,8 +74,8 @@ function withQuotationFirst(facts: readonly string[], all: readonly Responded[])
  */
 export function withQuotedError(view: RunView, claim: Claim): Claim {
   if (definitionOf(claim.finding.id).followsQuotedError !== true) return claim;
-  const all = errorsOf(view, claim);
-  const prevailing = prevailingClass(all);
+  const allErrors = errorsOf(view, claim);
+  const prevailing = prevailingClass(allErrors);
   if (prevailing === undefined) return claim;
   const { id, errors } = prevailing;
   const { firstCheck, likely, isInfrastructure } = ERROR_ADVICE[id];
@@ -78,7 +86,7 @@ export function withQuotedError(view: RunView, claim: Claim): Claim {
       ...omit(claim.finding, ['likely']),
       ...(likely && { likely: likely(parties) }),
       ...(isInfrastructure && !areRelayed(id, errors) && { fix: 'infrastructure' }),
-      facts: withQuotationFirst(claim.finding.facts, all),
+      facts: withQuotationFirst(claim.finding.facts, allErrors),
       firstCheck: firstCheck(parties),
     },
   };

@@ -1,6 +1,6 @@
 import type { FailureScope } from '../facts/failure-scope.js';
 
-/** States which requests fail: `every POST request fails, and no other`. */
+/** Returns a line of evidence that states which requests fail, such as `every POST request fails, and no other`. Without a scope there is none. */
 export function scopeFacts(scope: FailureScope | undefined): readonly string[] {
   switch (scope?.by) {
     case undefined:

@@ -2,6 +2,9 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { RedisRequest, SqlRequest, SqlValue } from '../../model/probe-request.js';
 import { shellQuote, shellRedisUrl } from '../../model/shell-quote.js';
 
+// Renders the requests that a run sent to MySQL and Redis, so that a user can repeat them by hand.
+
+/** Returns a value as an SQL literal. A reference to a secret token becomes a placeholder in angle brackets. */
 function sqlLiteral(value: SqlValue): string {
   if (value === null) return 'NULL';
   if (typeof value === 'number') return String(value);
@@ -19,6 +22,7 @@ export function statementOf({ sql, params }: SqlRequest): string {
   return text.replace(/\s+/g, ' ').trim();
 }
 
+/** Returns the redis-cli command for a request. Operations without a command of their own get one that counts the keys by prefix. */
 export function redisCommandOf({ op }: RedisRequest, cluster: Cluster): string | undefined {
   if (cluster.redis === undefined) return undefined;
   const cli = `redis-cli -u "${shellRedisUrl(cluster.redis)}"`;

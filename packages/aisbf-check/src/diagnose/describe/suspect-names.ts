@@ -1,9 +1,13 @@
 import type { Suspect } from '../../model/finding.js';
 
-/** Returns the names of the suspects for a finding's texts. It omits the balancer if there are other suspects, because those texts name it already. */
+/**
+ * Returns the names of the suspects (the components that may be at fault) for a finding's texts. The balancer is omitted if there are other
+ * suspects, because the texts of such findings mention the balancer themselves.
+ */
 export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
-  const others = suspects.filter(({ factor }) => factor !== 'entry');
-  return (others.length === 0 ? suspects : others).map(({ level }) => level);
+  const isBalancer = (suspect: Suspect): boolean => suspect.factor === 'entry';
+  const others = suspects.filter((suspect) => !isBalancer(suspect));
+  return (others.length === 0 ? suspects : others).map(({ level: name }) => name);
 }
 
 /** Joins names for a title: `a and b`, or `a and 3 others`. */

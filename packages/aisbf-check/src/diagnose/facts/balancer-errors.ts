@@ -7,21 +7,26 @@ import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** A shorter wait is not taken for a timeout. */
+// Classifies the errors and redirects of the load balancer. The `reading` of an exchange is its parsed response.
+
+/** A wait that is shorter than this is not taken for a timeout. */
 export const MIN_LIMIT_MS = 100;
 
 /** This many responses are needed to show that the wait is constant. */
 const MIN_WAITS = 3;
 
+/** The wait counts as constant if its median is at most this many times the shortest wait. */
+const MAX_WAIT_RATIO = 1.5;
+
 /** True if the balancer says that it has no node for the request. No node has received that request. */
-export const saysNoUpstream = ({ reading }: Responded): boolean => NO_UPSTREAM.test(reading.words);
+export const saysNoUpstream = ({ reading: { words: message } }: Responded): boolean => NO_UPSTREAM.test(message);
 
 /** Returns how long the balancer waits before it reports that it has no node, if that time is about constant. */
 export function evenWaitMs(errors: readonly Responded[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
   if (waitsMs.length < MIN_WAITS) return undefined;
   const [shortest, usual] = [Math.min(...waitsMs), median(waitsMs)];
-  return shortest >= MIN_LIMIT_MS && usual <= 1.5 * shortest ? Math.round(usual) : undefined;
+  return shortest >= MIN_LIMIT_MS && usual <= MAX_WAIT_RATIO * shortest ? Math.round(usual) : undefined;
 }
 
 export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' | 'no-upstream-after-wait' =>
@@ -30,12 +35,16 @@ export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' 
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
 export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-wait' | 'own-page' | 'one-path' | 'streams' | 'partly';
 
-/** @param scope which requests fail, if others succeed */
+/**
+ * Classifies the balancer's errors by their most frequent response, or else by which requests fail.
+ * @param scope which requests fail, if others succeed
+ */
 export function classifyBalancerErrors(errors: readonly Responded[], scope: FailureScope | undefined): BalancerError | undefined {
   const response = mostFrequentResponse(errors);
   const quotation = response?.quotation;
   if (response?.status === 404) return 'unknown-path';
   if (quotation !== undefined && NO_UPSTREAM.test(quotation)) return classifyNoUpstream(errors);
+  // Status 200 with text that is not JSON: the balancer serves a page of its own in place of the API.
   if (response?.status === 200 && quotation !== undefined && !quotation.startsWith('{')) return 'own-page';
   if (scope?.by === 'path') return 'one-path';
   if (failsOnlyStreams(scope)) return 'streams';
@@ -57,10 +66,14 @@ export interface Redirect {
 /** Returns the target of the balancer's redirects, if it redirects every request. */
 export const balancerRedirect = oncePer((view: RunView): Redirect | undefined => {
   const exchanges = exchangesWith(view, 'balancer');
-  const { request, http } = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0] ?? {};
-  const [location, base] = [http?.headers['location'], view.ctx.cluster.entry?.url];
-  if (location === undefined || !exchanges.every(({ http: { status } }) => status >= 300 && status < 400)) return undefined;
-  const { origin, pathname } = URL.canParse(location, base) ? new URL(location, base) : { origin: location, pathname: '/' };
-  const isMoved = pathname === '/' || pathname.includes(request?.path.split('?')[0] ?? '');
+  // Only a path other than the root shows whether the redirect keeps the path.
+  const example = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0];
+  const location = example?.http.headers['location'];
+  const balancerUrl = view.ctx.cluster.entry?.url;
+  const areAllRedirects = exchanges.every(({ http: { status } }) => status >= 300 && status < 400);
+  if (location === undefined || !areAllRedirects) return undefined;
+  const { origin, pathname } = URL.canParse(location, balancerUrl) ? new URL(location, balancerUrl) : { origin: location, pathname: '/' };
+  const requestedPath = example?.request.path.split('?')[0] ?? '';
+  const isMoved = pathname === '/' || pathname.includes(requestedPath);
   return { isMoved, address: isMoved ? origin : origin + pathname };
 });

@@ -8,19 +8,24 @@ import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
 
+// Finds slow AI providers that block whole nodes: while a node waits for such a provider, it serves no other request.
+// An observation is a request (`question`) with its outcome and timing.
+
 /** After a stalled node resumes, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
 
-/** The probe that detects a stall is sent after 1 second and must wait for another second, so it cannot detect a shorter stall. */
+/** The probe that detects a stall is sent `SLOW_CHAT_MS` into a chat, and must then wait as long again. Shorter stalls go unnoticed. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
+/** True for an HTTP request that was really sent. A `withheld` request was planned, but the run held it back. */
 export const wasSentOverHttp = (observation: Observation): observation is HttpObservation =>
   observation.question.kind === 'http' && observation.outcome.kind !== 'withheld';
 
 export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
+/** Returns the name of the request's target, such as a node id or `balancer`. */
 export const placeOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
 /** True if both requests were in flight at the same time and may have gone to the same node. */
@@ -60,8 +65,12 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
     sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs),
     promptOf,
   );
-  const all = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({ provider, calls }));
-  const slow = all.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
+  // Each step below narrows the providers: all that were called, the always slow ones, those that stall nodes, and the real blockers.
+  const providers = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({
+    provider,
+    calls,
+  }));
+  const slow = providers.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
   // A caller whose every request is slow waits for the lookup of its token, not for its provider.
   const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
   const candidates = slow.filter(
@@ -70,12 +79,14 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
       calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length &&
       calls.some(({ question }) => quickCallers.has(question.factors.identity)),
   );
+  // A real blocker is also slow in a call that overlaps with no call of another candidate.
   const blockers = candidates.filter(({ provider, calls }) => {
     const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
     return calls.some((call) => !otherCalls.some((other) => mayOverlapOnNode(call, other)));
   });
-  if (all.length === 1 || slow.length < all.length) return blockers;
-  // If no provider is ever quick, all may wait for something that they share, unless the others only queued behind a blocker.
+  if (providers.length === 1 || slow.length < providers.length) return blockers;
+  // All of several providers are slow, so they may wait for something that they share. The blockers are to blame only if every other call
+  // merely queued behind one of them.
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
   const otherCalls = firstChats.filter((call) => !blockingCalls.includes(call));
   const endedWithBlocker = (call: HttpObservation): boolean =>

@@ -14,7 +14,8 @@ import { oncePer } from '../../model/once.js';
 import { isBlocked } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
-/** These predicates classify a single test case by what it tests and how it failed. */
+// Predicates that classify a single test case by what it tests and how it failed. The `cell` of a test case holds its identifying fields,
+// and `cell.part` names the sub-test within its check.
 
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 
@@ -39,10 +40,12 @@ export const isBalancerReads = ({ cell }: JudgedCase): boolean => cell.part === 
 /** True if the test case checks that the balancer sends requests to a node. */
 export const isBalancerReach = ({ cell }: JudgedCase): boolean => cell.part === 'reach';
 
-/** Returns the test cases of the traffic through the balancer: the route-matrix chats and the reads. */
-export const balancerTraffic = oncePer(
-  (view: RunView): ReadonlySet<JudgedCase> => new Set([...balancerChats(view), responsesCase(view) ?? []].flat()),
-);
+/** Returns the test cases of the traffic through the balancer: the chats, and the one test case that sums up the reads. */
+export const balancerTraffic = oncePer((view: RunView): ReadonlySet<JudgedCase> => {
+  const chats = balancerChats(view);
+  const reads = responsesCase(view);
+  return new Set(reads === undefined ? chats : [...chats, reads]);
+});
 
 export const isCacheRead = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-cache') && testCase.cell.part === 'read';
 
@@ -50,6 +53,7 @@ export const isUnknownToken = (testCase: JudgedCase): boolean => refusedAs(testC
 
 export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
+/** A test case is blocked if another failure kept it from reaching a result. */
 export const isFailedOrBlocked = (testCase: JudgedCase): boolean => failed(testCase) || isBlocked(testCase);
 
 /** True if some node that checks tokens accepts the identity of the test case. */

@@ -3,10 +3,14 @@ import { directChatsOn, passed, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { type ConfigItem, declaredItems, itemName, type NodeListings, nodeListings, stateOn } from './node-listings.js';
 
-/** Providers, rotations or autoselects that declared routes need, and that one set of nodes lacks while other nodes have them. */
+// Finds configuration that only some nodes have. An item is a provider, a rotation (a group of providers) or an autoselect (a group of
+// rotations). The members of a rotation or autoselect are the items in that group.
+
+/** Items that declared routes need, and that one set of nodes lacks while other nodes have them. */
 export interface ConfigGap {
-  /** `isEmpty` is true if a lacking node has the item without members. */
+  /** `isEmpty` is true if one of the `lacking` nodes has the item, but without members. */
   readonly items: readonly (ConfigItem & { readonly isEmpty: boolean })[];
+  /** The nodes that lack the items. */
   readonly lacking: readonly string[];
   /** The nodes that have the first item. */
   readonly having: readonly string[];
@@ -37,37 +41,43 @@ function missingItemsOn(view: RunView, listings: NodeListings): readonly Missing
     neededOn(listings, called).flatMap((item) => {
       const state = stateOn(listings, item);
       // A completed chat proves that the called item exists. It proves nothing about a member, which the node may have skipped.
-      const isLacking = (state === 'missing' || state === 'empty') && !(item === called && hasCompleted(route));
+      const isProvenToExist = item === called && hasCompleted(route);
+      const isLacking = (state === 'missing' || state === 'empty') && !isProvenToExist;
       return isLacking ? { node, route, item, isEmpty: state === 'empty' } : [];
     }),
   );
 }
 
-function gapOfItem(view: RunView, lacks: readonly MissingItem[]): readonly ConfigGap[] {
-  const [first] = lacks;
+/** Returns the gap for one item, given where it is missing. The list is empty if no node has the item. */
+function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly ConfigGap[] {
+  const [first] = absences;
   if (first === undefined) return [];
-  const isEmpty = lacks.some((lack) => lack.isEmpty);
+  const isEmpty = absences.some((lack) => lack.isEmpty);
   // Nodes show members only to a global token. Without one, a node that lists the item counts as having it.
   const states = isEmpty ? ['usable'] : ['usable', 'listed'];
-  const having = nodeListings(view).flatMap((listings) => (states.includes(stateOn(listings, first.item)) ? listings.node : []));
+  const having = nodeListings(view)
+    .filter((listings) => states.includes(stateOn(listings, first.item)))
+    .map(({ node }) => node);
   if (having.length === 0) return [];
   return [
     {
       items: [{ ...first.item, isEmpty }],
       having,
-      lacking: unique(lacks.map(({ node }) => node)),
-      routes: unique(lacks.map(({ route }) => route)),
+      lacking: unique(absences.map(({ node }) => node)),
+      routes: unique(absences.map(({ route }) => route)),
     },
   ];
 }
 
-/** Returns the items that declared routes need and only some nodes have. A node without one is wrong even if most nodes lack it. */
+/** Returns the items that declared routes need and only some nodes have. A node that lacks an item is at fault even if most nodes lack it. */
 export function configGaps(view: RunView): readonly ConfigGap[] {
-  const lacks = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
-  const gaps = Object.values(groupBy(lacks, ({ item }) => itemName(item))).flatMap((ofItem) => gapOfItem(view, ofItem));
-  return Object.values(groupBy(gaps, ({ lacking }) => JSON.stringify(lacking))).flatMap((group) =>
-    group[0] === undefined
-      ? []
-      : { ...group[0], items: group.flatMap(({ items }) => items), routes: unique(group.flatMap(({ routes }) => routes)) },
-  );
+  const absences = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
+  const gaps = Object.values(groupBy(absences, ({ item }) => itemName(item))).flatMap((ofItem) => gapOfItem(view, ofItem));
+  // Items that the same nodes lack are merged into one gap.
+  const gapsByNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
+  return Object.values(gapsByNodes).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    return { ...first, items: group.flatMap(({ items }) => items), routes: unique(group.flatMap(({ routes }) => routes)) };
+  });
 }

@@ -19,15 +19,20 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** These functions find the test cases that are only side effects of a fault, so that a rule can mark them as explained. */
+// Finds the test cases that are only side effects of a fault, so that a rule can mark them as explained. A test case has its identifying
+// fields in `cell` and its result in `verdict`. A "reach" test case checks that the balancer sends requests to one node.
+
+/** Failures through the balancer may exceed the faulty nodes' share of the traffic by this factor, and still be blamed on those nodes. */
+const FAILURE_RATE_TOLERANCE = 1.5;
 
 /** True if another failure kept the test case from reaching a result. A missing permission, the budget and an interruption do not count. */
 export function isBlocked(testCase: JudgedCase): boolean {
   const { status } = testCase.verdict;
   if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
   if (status !== 'not-evaluated') return false;
-  // Without a header that names the upstream, reach cannot be evaluated whatever the cause.
+  // `need-missing` means that a prerequisite is missing. A reach test case may simply lack the header that names the serving node.
   if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
+  // `withheld` means that the run did not send the request.
   return (
     hasCode(testCase, 'withheld') &&
     dataIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'waited-too-long', 'not-asked')
@@ -42,7 +47,7 @@ export const isStreamWithin = (testCase: JudgedCase, heldMs: number): boolean =>
 export const withoutPeers = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && text(testCase, 'because') === 'nobody-to-compare-with');
 
-/** Returns the failed and blocked test cases of a node, including the balancer's reach of it, and those left without a node to compare with. */
+/** Returns the failed and blocked test cases of a node, including its reach test cases, and all that had no node left to compare with. */
 export const failingOn = (view: RunView, node: string): readonly JudgedCase[] => [
   ...directCasesOn(view, node).filter((testCase) => failed(testCase) || isBlocked(testCase)),
   ...reachCases(view).filter((testCase) => testCase.cell.node === node && (failed(testCase) || isBlocked(testCase))),
@@ -58,6 +63,7 @@ export function throughBalancer(view: RunView, node: string, matchesFault: (test
     if (!didNotPass(testCase)) return false;
     const served = servedNode(testCase);
     if (served !== undefined) return served === node && (matchesFault(testCase) || isBlocked(testCase));
+    // The header names an upstream that is no declared node.
     if (text(testCase, 'servedRaw') !== undefined) return false;
     return failed(testCase)
       ? matchesFault(testCase)
@@ -73,7 +79,7 @@ export const failsLikeDirectChatOn =
       (twin) => twin.cell.node === node && failed(twin) && (twin.verdict.code === testCase.verdict.code || hasCode(twin, 'no-answer')),
     );
 
-/** Returns the test case of the reads through the balancer if these nodes explain its failures: by name, or else by a plausible failure rate. */
+/** Returns the test case that sums up the reads through the balancer, if these nodes explain its failures. */
 export function balancerReadsExplainedBy(view: RunView, nodes: readonly string[]): readonly JudgedCase[] {
   const testCase = responsesCase(view);
   if (testCase === undefined || !failedWith(testCase, 'balancer-failed')) return [];
@@ -83,16 +89,17 @@ export function balancerReadsExplainedBy(view: RunView, nodes: readonly string[]
     const isFaulty = (node: string): boolean => nodes.includes(node) || directCasesOn(view, node).some(failed);
     return failing.some((node) => nodes.includes(node)) && failing.every(isFaulty) ? [testCase] : [];
   }
+  // No response names a failing node, so the failure rate must fit these nodes' share of the traffic.
   const share = count(testCase, 'failed') / Math.max(1, count(testCase, 'of'));
   const expected = nodes.length / Math.max(1, nodesOf(view).length);
-  return share <= Math.min(1, expected * 1.5) ? [testCase] : [];
+  return share <= Math.min(1, expected * FAILURE_RATE_TOLERANCE) ? [testCase] : [];
 }
 
 /** Returns the cache reads that had no working writer, or that missed an entry written by one of these nodes. */
 export const readsFrom = (view: RunView, nodes: readonly string[]): readonly JudgedCase[] =>
-  casesOf(view, 'shared-cache').filter(
-    (testCase) =>
-      testCase.cell.part === 'read' &&
-      ((testCase.verdict.status === 'not-evaluated' && hasCode(testCase, 'need-missing')) ||
-        (failedWith(testCase, 'not-served-from-cache') && nodes.includes(text(testCase, 'writer') ?? ''))),
-  );
+  casesOf(view, 'shared-cache').filter((testCase) => {
+    if (testCase.cell.part !== 'read') return false;
+    const hadNoWriter = testCase.verdict.status === 'not-evaluated' && hasCode(testCase, 'need-missing');
+    const missedEntry = failedWith(testCase, 'not-served-from-cache') && nodes.includes(text(testCase, 'writer') ?? '');
+    return hadNoWriter || missedEntry;
+  });

@@ -20,13 +20,18 @@ import { oncePer } from '../../model/once.js';
 import { classifyError, errorTextOf, quotedStatusIn } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
-/** A control is a direct call to one provider through one node. It shows whether that provider works there, independently of any rotation. */
+/**
+ * A control is a direct call to one provider through one node. It shows whether that provider works there, independently of any rotation
+ * (a group of providers that stand in for each other).
+ */
 export interface Control {
   readonly node: string;
   readonly provider: string;
+  /** `cooldown` means that the node has paused the provider. An object is a failure, and `by` says who caused it. */
   readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
 }
 
+/** Converts a parsed response to the outcome of a control. Returns undefined if the response says nothing about the provider. */
 function outcomeOf({ meaning, author }: ResponseReading): Control['outcome'] | undefined {
   if (meaning.code === 'internal-error' && author !== 'provider') return undefined;
   switch (meaning.code) {
@@ -65,6 +70,7 @@ function observedOutcome({ question: request, outcome }: Observation): Control['
   return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(readResponse(request, outcome)) : undefined;
 }
 
+/** The result codes that a provider can cause. */
 const PROVIDER_CODES = [
   'upstream-failed',
   'all-providers-failed',
@@ -93,22 +99,26 @@ function quotesProvider(view: RunView, chat: JudgedCase): boolean {
 
 /**
  * Returns the identities whose chats all fail, across several providers, while other identities succeed. Their failures are no evidence
- * against a provider. Users are also considered as a group, because they all depend on the database. The set is empty if every such error
- * comes from a provider that works for nobody.
+ * against a provider. Users are also considered as a group, because they all depend on the database. The set is empty if broken providers
+ * explain all those failures.
  */
 const alwaysFailingIdentities = oncePer((view: RunView): ReadonlySet<string> => {
   const chats = directChats(view).filter((testCase) => judged(testCase) && testCase.cell.identity !== undefined);
   const passing = new Set(chats.filter(passed).map(({ cell }) => cell.identity));
   const working = new Set(chats.filter(passed).flatMap(providersOf));
+  const failedAtBrokenProvider = (chat: JudgedCase): boolean =>
+    quotesProvider(view, chat) && !providersOf(chat).some((provider) => working.has(provider));
   const failsOnlyAtBrokenProviders = (id: string): boolean =>
-    chats.every((chat) => chat.cell.identity !== id || (quotesProvider(view, chat) && !providersOf(chat).some((one) => working.has(one))));
+    chats.filter((chat) => chat.cell.identity === id).every(failedAtBrokenProvider);
   const failing = unique(chats.flatMap(({ cell }) => cell.identity ?? [])).filter((id) => !passing.has(id));
   const spansSeveralProviders = (ids: readonly string[]): boolean =>
     new Set(chats.filter(({ cell }) => ids.includes(cell.identity ?? '')).flatMap(providersOf)).size > 1;
   if (passing.size === 0 || failing.every(failsOnlyAtBrokenProviders)) return new Set();
   const users = failing.filter((id) => isUser(view, id));
-  const isEveryUser = users.length > 1 && ![...passing].some((id) => isUser(view, id)) && spansSeveralProviders(users);
-  return new Set([...(isEveryUser ? users : []), ...failing.filter((id) => spansSeveralProviders([id]))]);
+  const someUserPasses = [...passing].some((id) => isUser(view, id));
+  const usersFailAsGroup = users.length > 1 && !someUserPasses && spansSeveralProviders(users);
+  const failingAlone = failing.filter((id) => spansSeveralProviders([id]));
+  return new Set(usersFailAsGroup ? [...users, ...failingAlone] : failingAlone);
 });
 
 /** Returns all controls of a run. Test cases are preferred, because they also check the route's expectations; recorded requests fill the gaps. */
@@ -130,6 +140,7 @@ export const controlsOf = oncePer((view: RunView): readonly Control[] => {
     return by === 'client' ? [] : [{ ...target, outcome: by === undefined ? { code } : { code, by } }];
   });
   const known = new Set(fromCases.map(targetKey));
+  // The keys of requests that may have failed because of this machine, and not because of the cluster.
   const doubtful = new Set(view.cells.flatMap((testCase) => (hasCode(testCase, 'observer-failed') ? testCase.verdict.evidence : [])));
   const recorded = [...view.seen.all()].flatMap((observation): readonly Control[] => {
     const { key, factors } = observation.question;
@@ -169,31 +180,34 @@ const OVERPRICED_CODE: ProviderCode = 'too-expensive';
 const isOverpriced = ({ outcome }: Control): boolean => typeof outcome === 'object' && outcome.code === OVERPRICED_CODE;
 
 /**
- * Separates 2 problems of a provider that is too expensive on some nodes and fails on others. Returns its overpriced controls, and all
- * controls with those counted as successes, so that reachability can be judged separately.
+ * A provider may be too expensive on some nodes and fail on others, which are 2 separate problems. For such providers, `overpriced` has the
+ * controls that cost too much. `reachability` has all controls, with the overpriced ones counted as successes.
  */
 export function separateOverpriced(controls: readonly Control[]): {
   readonly overpriced: readonly Control[];
   readonly reachability: readonly Control[];
 } {
   const overpriced = controls.filter(isOverpriced);
-  const completes = new Set(overpriced.map(targetKey));
+  const overpricedTargets = new Set(overpriced.map(targetKey));
   const failsElsewhere = (provider: string): boolean =>
-    controls.some((one) => one.provider === provider && typeof one.outcome === 'object' && !completes.has(targetKey(one)));
-  const split = new Set(overpriced.map(({ provider }) => provider).filter(failsElsewhere));
+    controls.some((one) => one.provider === provider && typeof one.outcome === 'object' && !overpricedTargets.has(targetKey(one)));
+  const providersWithBothProblems = new Set(overpriced.map(({ provider }) => provider).filter(failsElsewhere));
   return {
-    overpriced: overpriced.filter(({ provider }) => split.has(provider)),
-    reachability: controls.map((one) => (isOverpriced(one) && split.has(one.provider) ? { ...one, outcome: 'ok' as const } : one)),
+    overpriced: overpriced.filter(({ provider }) => providersWithBothProblems.has(provider)),
+    reachability: controls.map((one) =>
+      isOverpriced(one) && providersWithBothProblems.has(one.provider) ? { ...one, outcome: 'ok' as const } : one,
+    ),
   };
 }
 
+/** Sums up the controls for each provider. One success on a node outweighs any failures there. */
 export function providerStatuses(controls: readonly Control[]): readonly ProviderStatus[] {
   return [...groupedBy(controls, ({ provider }) => provider)].map(([provider, providerControls]) => {
-    const completes = new Set(providerControls.filter((control) => control.outcome === 'ok').map((control) => control.node));
-    const failures = providerControls.filter((control) => typeof control.outcome === 'object' && !completes.has(control.node));
+    const workingNodes = new Set(providerControls.filter((control) => control.outcome === 'ok').map((control) => control.node));
+    const failures = providerControls.filter((control) => typeof control.outcome === 'object' && !workingNodes.has(control.node));
     const failing = unique(failures.map((control) => control.node));
     const cooling = unique(providerControls.filter((control) => control.outcome === 'cooldown').map((control) => control.node));
     const codes = failures.flatMap((control) => (typeof control.outcome === 'object' ? [control.outcome.code] : []));
-    return { provider, failing, working: [...completes], cooling, codes };
+    return { provider, failing, working: [...workingNodes], cooling, codes };
   });
 }

@@ -12,13 +12,16 @@ const isStream = ({ http }: Responded): boolean =>
 
 /** True if the test case failed because a well-formed stream was truncated. */
 export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
+  // `garbage` is the result code for a malformed response.
   if (!failedWith(testCase, 'garbage')) return false;
   const defects = texts(testCase, 'defects');
   if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));
+  // The check recorded no defects, so the response itself is parsed.
   const exchange = decisiveExchange(view, testCase);
   if (exchange === undefined || !isStream(exchange)) return false;
   const { body } = exchange.http;
   // The last partial line is dropped, so that it does not count as malformed.
   const { finished, malformed, error } = readStream(body.slice(0, body.lastIndexOf('\n') + 1));
-  return error === undefined && (exchange.http.incomplete === true || (!finished && malformed === undefined));
+  const endsEarly = !finished && malformed === undefined;
+  return error === undefined && (exchange.http.incomplete === true || endsEarly);
 }

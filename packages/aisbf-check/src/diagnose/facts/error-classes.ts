@@ -9,7 +9,7 @@ const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3}
 /** The client library httpx appends this link to every status that it reports. */
 const HELP_LINK = /\s*For more information check: \S+$/;
 
-/** The first class whose words or quoted status match is taken, so the narrow ones come first. */
+/** An error gets the first class whose pattern (`words`) or quoted provider status matches, so the narrow classes come first. */
 const CLASSES = [
   { id: 'proxy', status: 407, words: /proxy authentication|ProxyError|(connect to|through|via) (the )?proxy|tunnel connection failed/i },
   { id: 'certificate', words: /certificate[_ ](verify|has expired|is not)|self.signed cert|unknown ca\b|hostname mismatch/i },
@@ -38,11 +38,14 @@ const CLASSES = [
 
 export type QuotedErrorClass = (typeof CLASSES)[number]['id'];
 
-/** Nodes say this for many causes, so it does not contradict an error that names one. */
+/** Nodes return these messages for many different causes, so such a message neither supports nor contradicts a class. */
 const VAGUE_MESSAGE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
 
-/** Returns the error message of a response. A rotation that no member served reports the error of its last attempt. */
-export const errorTextOf = ({ reading }: Exchange): string => (reading.meaning.lastError ?? reading.words).replace(HELP_LINK, '');
+/** Returns the error message of a response. If a node tried several providers in turn, this is the error of the last attempt. */
+export function errorTextOf({ reading: parsedResponse }: Exchange): string {
+  const message = parsedResponse.meaning.lastError ?? parsedResponse.words;
+  return message.replace(HELP_LINK, '');
+}
 
 /** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
 export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
@@ -64,7 +67,9 @@ export function prevailingClass<Error extends Exchange>(
 ): { readonly id: QuotedErrorClass; readonly errors: readonly Error[] } | undefined {
   const specific = errors.filter((error) => !VAGUE_MESSAGE.test(errorTextOf(error)));
   const classes = specific.map(classOf);
-  const id = unique(classes).find((one) => 2 * classes.filter((other) => other === one).length > specific.length);
+  const hasMajority = (candidate: QuotedErrorClass | undefined): boolean =>
+    classes.filter((other) => other === candidate).length > specific.length / 2;
+  const id = unique(classes).find(hasMajority);
   return id && { id, errors: specific.filter((_, index) => classes[index] === id) };
 }
 

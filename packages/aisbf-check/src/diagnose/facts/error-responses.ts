@@ -6,6 +6,8 @@ import { shortened } from '../../model/shortened.js';
 import { errorTextOf, prevailingClass } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
+// Selects and shortens the error responses that findings quote.
+
 const MAX_QUOTATION_LENGTH = 160;
 
 /** UTF-8 decoding replaces invalid bytes with this character. */
@@ -27,7 +29,8 @@ function quote(exchange: Responded): QuotedResponse {
   const response = { status, server: headers['server'] };
   if (body.startsWith(GZIP_SIGNATURE)) return { ...response, body: 'compressed' };
   // A single replacement character may be a character that was cut in two.
-  if (body.slice(0, MAX_QUOTATION_LENGTH).split(REPLACEMENT_CHARACTER).length > 2) return { ...response, body: 'binary' };
+  const replacements = body.slice(0, MAX_QUOTATION_LENGTH).split(REPLACEMENT_CHARACTER).length - 1;
+  if (replacements > 1) return { ...response, body: 'binary' };
   const quotation = shortened(errorTextOf(exchange), MAX_QUOTATION_LENGTH);
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
@@ -45,6 +48,8 @@ export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): r
   cases.flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
     if (exchange === undefined) return [];
-    const isError = exchange.http.status >= 300 || hasCode(testCase, 'garbage') || exchange.reading.meaning.lastError !== undefined;
+    const isMalformed = hasCode(testCase, 'garbage');
+    const reportsProviderError = exchange.reading.meaning.lastError !== undefined;
+    const isError = exchange.http.status >= 300 || isMalformed || reportsProviderError;
     return isError ? exchange : [];
   });

@@ -3,13 +3,20 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
-/** A factor is a variable by which test cases are compared, and a level is one of its values. This order breaks ties between suspects. */
+// A factor is a variable by which test cases are compared, such as `node`. A level is one of its values, such as `aisbf-2`. A suspect is a
+// factor with one level. The `cell` of a test case holds its identifying fields.
+
+/**
+ * The factors whose failure rates are compared. `entry` is direct or through the balancer, and `vantage` is the machine that sent the probes.
+ * This order breaks ties between suspects.
+ */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
+/** In checks of environments, a test case's `part` is the name of an environment, except for these sub-tests. */
 const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly string[] = ['declared', 'strays'];
 const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
 
-/** A later step of a spec may fail on another node than the one where its test began. */
+/** Returns the node on which the steps of a user-written test (spec) failed, if there is exactly one. The test may have begun on another node. */
 function onlyFailingNode(testCase: JudgedCase): string | undefined {
   const [target, another] = texts(testCase, 'failedOn');
   return another === undefined && target !== 'balancer' ? target : undefined;
@@ -33,10 +40,11 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
       return toList(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);
-    case 'environment':
-      return toList(
-        text(testCase, 'environment') ?? (PARTS_ABOUT_ALL_ENVIRONMENTS.includes(testCase.cell.part ?? '') ? undefined : testCase.cell.part),
-      );
+    case 'environment': {
+      const { part } = testCase.cell;
+      const isAboutAll = part !== undefined && PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part);
+      return toList(text(testCase, 'environment') ?? (isAboutAll ? undefined : part));
+    }
     default:
       return ['*'];
   }
@@ -56,6 +64,7 @@ export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspec
 export const hasFactorsOf = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
   suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
 
+/** The identifying fields of a test case that may change when the level of a factor changes. */
 const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]>>> = {
   node: ['node'],
   identity: ['identity'],

@@ -6,7 +6,9 @@ import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
 import { withoutSpecs } from '../specs/spec-cases.js';
 
-/** True if a probe got no response, a server error, or a chat response from a provider that is no completion. */
+// Finds failed probes that no finding reports. An observation is a probe's request (`question`) with its outcome.
+
+/** True if a probe got no response, a server error, or a provider's response to a chat that is not a completion. */
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
   if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
@@ -16,16 +18,18 @@ function isFailedProbe({ question, outcome }: Observation): boolean {
   return reachedProvider && code !== 'completed';
 }
 
-function concerns({ factor, level }: Suspect, { question, outcome }: Observation): boolean {
-  const { node, identity, provider, candidates = [], entry } = question.factors;
-  if (factor === 'node') return node === level || entry === 'balancer';
-  if (factor === 'entry') return entry === 'balancer';
-  if (factor === 'provider') return provider === level || candidates.includes(level);
-  if (factor === 'identity') return identity === level;
-  return factor === 'setting' && outcome.kind === 'unanswered' && outcome.setting === level;
+/** True if the suspect may have caused the failure of this probe. */
+function concerns({ factor: kind, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
+  const { node, identity, provider, candidates = [], entry } = request.factors;
+  const wentThroughBalancer = entry === 'balancer';
+  if (kind === 'node') return node === name || wentThroughBalancer;
+  if (kind === 'entry') return wentThroughBalancer;
+  if (kind === 'provider') return provider === name || candidates.includes(name);
+  if (kind === 'identity') return identity === name;
+  return kind === 'setting' && outcome.kind === 'unanswered' && outcome.setting === name;
 }
 
-/** Any request may need a store, so an error about a store or about the whole cluster may have failed any probe. */
+/** True if a finding may explain any failed probe: it is no mere warning, and it blames MySQL, Redis or the whole cluster. */
 const concernsAll = ({ severity, culprits }: Finding): boolean =>
   severity !== 'warning' && culprits.some(({ factor }) => factor === 'store' || factor === 'everything');
 
@@ -39,7 +43,8 @@ function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Ob
   return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
 }
 
-const isExpectedStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
+/** True if the cluster file expects a status other than 200 for this route. */
+const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
 
 /** Returns the failed probes that belong to no finding. */
@@ -50,7 +55,7 @@ export function unreportedFailures(view: RunView, { findings, explained }: Diagn
   );
   if (failures.length === 0) return [];
   const isReported = (testCase: JudgedCase): boolean =>
-    failed(testCase) || explained.has(testCase.id) || (passed(testCase) && isExpectedStatus(view, testCase.cell.route));
+    failed(testCase) || explained.has(testCase.id) || (passed(testCase) && expectsErrorStatus(view, testCase.cell.route));
   const reported = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
   const suspects = findings.flatMap(({ culprits }) => culprits);
   return failures.filter((failure) => !reported.has(failure.question.key) && !suspects.some((suspect) => concerns(suspect, failure)));

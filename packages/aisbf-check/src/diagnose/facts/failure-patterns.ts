@@ -11,9 +11,13 @@ import { failuresIn } from '../../patterns/sample.js';
 import { type Series, seriesOf } from '../../patterns/series.js';
 import type { Claim } from '../rule.js';
 
+// Finds the pattern in which requests fail, such as `always` or `outages`. A series holds the requests (`samples`) that passed one `site`.
+// A site is a list of components: a single one such as a node, or the 2 ends of a link such as a node and MySQL.
+
+/** The key is the run's collection of responses (`seen`), which filtered views of the same run share. */
 const seriesCache = new WeakMap<RunView['seen'], readonly Series[]>();
 
-/** Returns the requests of a run as one series for each component and link. Filtered views of the same run share the result. */
+/** Returns the requests of a run as one series for each component and link. */
 export function seriesIn({ seen, ctx }: RunView): readonly Series[] {
   const series = seriesCache.get(seen) ?? seriesOf([...seen.all()], ctx.cluster);
   seriesCache.set(seen, series);
@@ -33,14 +37,17 @@ export function patternAt(view: RunView, kind: Component['kind'], id: string | u
 
 const failedKeys = oncePer(({ samples }: Series) => new Set(failuresIn(samples).map(({ key }) => key)));
 
+/** True if the result of the test case is based on a failed request of the series. */
 export const restsOn = ({ verdict }: JudgedCase, series: Series): boolean => verdict.evidence.some((key) => failedKeys(series).has(key));
 
+/** Maps each kind of component to the kind (`factor`) that it has as a suspect. */
 const FACTORS = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
 
 /** Returns the suspects for a series. For a link to a store only the node is a suspect, because the store serves the other nodes. */
 export const suspectsAt = ({ site }: Series): readonly Suspect[] =>
-  site.flatMap(({ kind, id }, index) => (index > 0 && kind === 'store' ? [] : { factor: FACTORS[kind], level: id }));
+  site.filter(({ kind }, index) => index === 0 || kind !== 'store').map(({ kind, id }) => ({ factor: FACTORS[kind], level: id }));
 
+/** True if the proposed finding blames all suspects of the series. */
 export const isNamedBy = ({ finding: { culprits } }: Claim, series: Series): boolean =>
   suspectsAt(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
 
@@ -52,6 +59,9 @@ function concludedBy(testCase: JudgedCase): PatternName | undefined {
   return PATTERN_NAMES.find((name) => name === named) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
 }
 
+/** A sentence about a pattern is worth showing only with this many failures. */
+const MIN_FAILURES_TO_DESCRIBE = 3;
+
 const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
 
 /** Adds the failure pattern of its suspects (such as `always` or `by-size`) to a claim, which is a proposed finding. */
@@ -60,22 +70,24 @@ export function withPattern(view: RunView, claim: Claim): Claim {
   const cases = casesNamed(view, claim.explains);
   const failedCases = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
   const concluded = failedCases.flatMap((testCase) => concludedBy(testCase) ?? []);
-  if (concluded[0] !== undefined && 2 * concluded.length >= failedCases.length)
+  // A pattern that the checks themselves found wins, if at least half of the failures have one.
+  if (concluded[0] !== undefined && concluded.length >= failedCases.length / 2)
     return { ...claim, finding: { ...finding, pattern: concluded[0] } };
-  const isShared = finding.culprits.every(({ factor }) => factor === 'everything');
+  const blamesWholeCluster = finding.culprits.every(({ factor }) => factor === 'everything');
+  const isAtSuspects = (candidate: Series): boolean =>
+    blamesWholeCluster ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate);
   const relevantSeries = seriesIn(view).filter(
-    (candidate) =>
-      (isShared ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate)) &&
-      cases.some((testCase) => restsOn(testCase, candidate)),
+    (candidate) => isAtSuspects(candidate) && cases.some((testCase) => restsOn(testCase, candidate)),
   );
-  const series =
-    relevantSeries.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(relevantSeries, (one) => failedKeys(one).size);
-  const shown = series && patternOfSeries(series);
-  if (series === undefined || shown === undefined) return claim;
+  // A link between 2 suspects is the most specific site. Otherwise the series with the most failures is used.
+  const link = blamesWholeCluster ? undefined : relevantSeries.find((candidate) => suspectsAt(candidate).length > 1);
+  const series = link ?? maxBy(relevantSeries, (candidate) => failedKeys(candidate).size);
+  const detected = series && patternOfSeries(series);
+  if (series === undefined || detected === undefined) return claim;
   // The parts of a merged run have separate clocks, so patterns over time are not reliable there.
-  const pattern = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(shown.pattern) ? shown.pattern : 'some';
+  const pattern = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(detected.pattern) ? detected.pattern : 'some';
   const failures = failuresIn(series.samples).length;
-  const fact = describeFailures(series, shown);
-  const isWorthStating = pattern === shown.pattern && pattern !== 'always' && failures > 2;
+  const fact = describeFailures(series, detected);
+  const isWorthStating = pattern === detected.pattern && pattern !== 'always' && failures >= MIN_FAILURES_TO_DESCRIBE;
   return { ...claim, finding: { ...finding, facts: isWorthStating ? [...finding.facts, fact] : finding.facts, pattern } };
 }

@@ -16,6 +16,7 @@ export function scopeOfErrors(errors: readonly Responded[], all: readonly Respon
   const failing = new Set(errors);
   const others = all.filter((exchange) => !failing.has(exchange));
   if (errors.length < 2 || others.length === 0) return undefined;
+  // Returns the value of a property if all errors share that value and no other request has it.
   const exclusiveValue = <T>(read: (request: Responded['request']) => T): T | undefined => {
     const [value, another] = unique(errors.map(({ request }) => read(request)));
     return another === undefined && !others.some(({ request }) => read(request) === value) ? value : undefined;

@@ -11,6 +11,7 @@ import { oncePer } from '../../model/once.js';
  * produces is no failure of a node, an identity, a route or a provider.
  */
 
+/** Returns the HTTP exchanges that have a response, and whose kind of request lets us tell who produced that response. */
 const attributableExchanges = (observations: Iterable<Observation>): readonly Responded[] =>
   httpExchanges(observations)
     .filter(hasResponse)
@@ -28,12 +29,15 @@ export const exchangesWith = (view: RunView, target: string): readonly Responded
 
 /** Returns the request and response that decided a test case: the first item of its evidence. */
 export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): Responded | undefined {
-  const observation = view.seen.get(evidence[0] ?? '');
+  const [decidingKey = ''] = evidence;
+  const observation = view.seen.get(decidingKey);
   return observation === undefined ? undefined : attributableExchanges([observation])[0];
 }
 
 /** True if a gateway produced all deciding responses whose origin is known, and there is at least one. */
 export function areMadeByGateway(cases: readonly JudgedCase[]): boolean {
-  const authors = cases.flatMap(({ basis }) => (basis?.status === undefined || basis.author === 'unknown' ? [] : basis.author));
+  // The `basis` of a test case sums up the responses behind its result.
+  const withStatus = cases.map(({ basis }) => basis).filter((basis) => basis?.status !== undefined);
+  const authors = withStatus.map((basis) => basis?.author).filter((author) => author !== 'unknown');
   return authors.length > 0 && authors.every((author) => author === 'balancer' || author === 'proxy');
 }

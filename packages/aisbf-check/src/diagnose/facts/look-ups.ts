@@ -22,7 +22,8 @@ import { balancerReadsExplainedBy, isBlocked, readsFrom, withoutPeers } from './
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
 
-/** These functions find the signs that a node cannot look up tokens, users and settings in its database, or is waiting for a store. */
+// Finds the signs that a node cannot look up tokens, users and settings in its database, or is waiting for a store (MySQL or Redis).
+// The `cell` of a test case holds its identifying fields. A test case is blocked if another failure kept it from reaching a result.
 
 export const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || failedWith(testCase, 'too-slow');
 
@@ -72,7 +73,7 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
   ];
 }
 
-/** Like {@link withoutDatabase}, but returns nothing unless a lookup has failed. */
+/** Like the function above, but returns nothing unless a lookup has failed. */
 export const effectsOfFailedLookUps = (view: RunView): readonly JudgedCase[] =>
   failedLookUps(view).length === 0 ? [] : withoutDatabase(view);
 
@@ -82,12 +83,13 @@ const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefi
 export const untestedCache = (view: RunView): readonly JudgedCase[] =>
   REDIS_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => isBlocked(testCase) || hasCode(testCase, 'store-unreachable'));
 
-/** Returns the store that did not respond to a test case. A cache check may read the database first, so the check alone does not decide. */
+/** Returns the store that did not respond to a test case. */
 export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
-  return (
-    text(testCase, 'setting')?.split('.')[0] ?? (isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis' ? 'redis' : 'mysql')
-  );
+  // The failed setting, such as `mysql.url`, is the best sign, because a cache check may read the database first.
+  const storeOfSetting = text(testCase, 'setting')?.split('.')[0];
+  const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis';
+  return storeOfSetting ?? (testsRedis ? 'redis' : 'mysql');
 }
 
 const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
@@ -99,16 +101,17 @@ const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
 
 /** Returns the nodes whose failures a shared store can explain. A node that never responded while another one is healthy is excluded. */
 const dependentNodes = oncePer((view: RunView): ReadonlySet<string | undefined> => {
-  const silent = healthyNodes(view).size === 0 ? undefined : unresponsiveTargets(view.seen);
-  return new Set(nodesOf(view).filter((node) => silent?.has(`node ${node}`) !== true));
+  if (healthyNodes(view).size === 0) return new Set(nodesOf(view));
+  const unresponsive = unresponsiveTargets(view.seen);
+  return new Set(nodesOf(view).filter((node) => !unresponsive.has(`node ${node}`)));
 });
 
 const dependentCases = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter(({ cell: { node } }) => node === undefined || dependentNodes(view).has(node));
 
 /**
- * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store. If all nodes are slow, that is any
- * test case, because a released node may not even serve `/health` while it waits. Otherwise it is only chats on healthy nodes.
+ * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store. If all nodes are slow, every late test
+ * case counts, because a waiting node may not even serve `/health`. Otherwise only the late chats on healthy nodes count.
  */
 export function lateForStore(view: RunView): readonly JudgedCase[] {
   const late = dependentCases(view).filter((testCase) => isLate(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'));
@@ -137,8 +140,9 @@ export function usersWithoutMysql(view: RunView): readonly JudgedCase[] {
 /** True if every node returns a server error to this request, and the request needs the database. */
 export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean {
   const isError = (one: JudgedCase): boolean => failedWith(one, 'internal-error', 'unexpected-status') && count(one, 'status') >= 500;
-  if (testCase.cell.node === undefined || !isError(testCase) || !Object.values(neededStores(view, testCase)).flat().includes('mysql'))
-    return false;
+  if (testCase.cell.node === undefined || !isError(testCase)) return false;
+  const { byCheck, byToken } = neededStores(view, testCase);
+  if (![...byCheck, ...byToken].includes('mysql')) return false;
   const same = casesNamed(
     view,
     nodesOf(view).map((node) => caseId({ ...testCase.cell, node })),

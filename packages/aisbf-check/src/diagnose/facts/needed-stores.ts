@@ -5,7 +5,10 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 
 export type StoreName = 'mysql' | 'redis';
 
-/** The store of each built-in check of the layer `database` or `cache`. Reading it from the checks would make `explain` load all of them. */
+/**
+ * The store that each built-in database or cache check tests. The checks know this too, but importing them here would make the `explain`
+ * command load all checks.
+ */
 export const STORE_OF_CHECK: ReadonlyMap<string, StoreName> = new Map([
   ['config-convergence', 'mysql'],
   ['database-state', 'mysql'],
@@ -28,29 +31,31 @@ export interface NeededStores {
 export type StoresOf = (testCase: JudgedCase) => NeededStores;
 
 /** The stores that a probe itself talks to, or makes its node talk to. */
-const storesIn = (request: ProbeRequest): readonly string[] => pathOf(request).flatMap(({ kind, id }) => (kind === 'store' ? id : []));
+const storesIn = (request: ProbeRequest): readonly string[] =>
+  pathOf(request)
+    .filter(({ kind }) => kind === 'store')
+    .map(({ id }) => id);
 
-/** Users are rows of the database, whether they come with a token or log in to the dashboard. */
+/** True if the identity or dashboard account with this id is a user. Users are rows of the database. */
 function isInDatabase(view: RunView, id: string | undefined): boolean {
+  if (isUser(view, id)) return true;
   const { identities, dashboards = [] } = view.ctx.cluster;
-  const account = dashboards.find((one) => one.id === id);
-  return (
-    isUser(view, id) || identities.some(({ kind, username }) => kind === 'user' && username !== undefined && username === account?.username)
-  );
+  const dashboardUsername = dashboards.find((account) => account.id === id)?.username;
+  return dashboardUsername !== undefined && identities.some(({ kind, username }) => kind === 'user' && username === dashboardUsername);
 }
 
 /**
  * Returns the shared stores that a test case depends on: the store of its check, those that its probes use, and MySQL for a user's token.
  * A global token needs no store, because it is in the node's own files.
  */
-export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
-  const checkStore = STORE_OF_CHECK.get(cell.check);
-  const probed = verdict.evidence.flatMap((key) => {
-    const observation = view.seen.get(key);
-    return observation === undefined ? [] : storesIn(observation.question);
+export function neededStores(view: RunView, { cell: testCase, verdict: result }: JudgedCase): NeededStores {
+  const checkStore = STORE_OF_CHECK.get(testCase.check);
+  const probed = result.evidence.flatMap((requestKey) => {
+    const request = view.seen.get(requestKey)?.question;
+    return request === undefined ? [] : storesIn(request);
   });
   return {
     byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]),
-    byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],
+    byToken: isInDatabase(view, testCase.identity) ? ['mysql'] : [],
   };
 }

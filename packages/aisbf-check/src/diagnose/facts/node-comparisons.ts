@@ -17,8 +17,9 @@ import { isOnTokenCheckingNode } from './node-of-case.js';
 import { brokenNodes } from './node-states.js';
 import { areNodeSpecificFailures } from './partial-failures.js';
 
-/** These predicates compare the results of the same test case across nodes. */
+// Compares the results of the same test case across nodes. "Direct" means sent to a node's own address, and not through the balancer.
 
+/** Returns a key that is equal for test cases that send the same request, whatever their node. */
 const requestOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
 const directByRequest = oncePer((view: RunView) =>
@@ -33,7 +34,7 @@ export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean =
 export const passesOnEveryNode = (view: RunView, testCase: JudgedCase): boolean =>
   passesOnSomeNode(view, testCase) && sameCaseOnEachNode(view, testCase).every(passed);
 
-/** Only nodes that check tokens have a vote. */
+/** True if the same test case passes on more than half of the nodes. Nodes that do not check tokens are not counted. */
 export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
   const votes = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
   return 2 * votes.filter(passed).length > votes.length;
@@ -46,10 +47,11 @@ export const failsRepeatedly = (view: RunView, testCase: JudgedCase): boolean =>
     : testCase.attempts.failed === testCase.attempts.of;
 
 /** True if the test case fails in the same way directly: on the node that served it, or on any node if that is unknown. */
-export const failsDirectlyToo = (view: RunView, testCase: JudgedCase): boolean =>
-  sameCaseOnEachNode(view, testCase).some(
-    (direct) => failsWithSameCode(direct, testCase) && [undefined, direct.cell.node].includes(servedNode(testCase)),
-  );
+export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
+  const servingNode = servedNode(testCase);
+  const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.cell.node;
+  return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
+}
 
 /** True if the same chat passes on some node, and fails on none. */
 export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
@@ -57,13 +59,13 @@ export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
   return direct.some(passed) && !direct.some(failed);
 }
 
-/** True if the same chat passes on some node, and fails on none with this code. */
+/** True if the same chat passes on some node, and no node fails it with the result code of `chat`. */
 export function chatFailsOtherwiseDirectly(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
   return direct.some(passed) && !direct.some((same) => failsWithSameCode(same, chat));
 }
 
-/** True if every node that can be judged has one of these failures. One node that is left of several does not count as every node. */
+/** True if every working node has one of these failures. In a cluster of several nodes, at least 2 must be working. */
 export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCase[]): boolean {
   const working = nodesOf(view).filter((node) => !brokenNodes(view).has(node));
   const failing = new Set(failures.map(({ cell }) => cell.node));
@@ -74,6 +76,8 @@ export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCa
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
   nodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 
-/** Only test cases that are known to have reached exactly one provider count. */
-export const spanSeveralProviders = (cases: readonly JudgedCase[]): boolean =>
-  unique(cases.map(providersOf).flatMap((providers) => (providers.length === 1 ? providers : []))).length > 1;
+/** True if the test cases reached more than one provider. Only test cases with exactly one possible provider count. */
+export function spanSeveralProviders(cases: readonly JudgedCase[]): boolean {
+  const certainProviders = cases.map(providersOf).filter((providers) => providers.length === 1);
+  return unique(certainProviders.flat()).length > 1;
+}

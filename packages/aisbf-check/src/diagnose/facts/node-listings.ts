@@ -7,13 +7,15 @@ import type { RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** A global provider, rotation or autoselect. Each node has these in its own files. */
+// Reconstructs each node's configuration from the listings that the node served during the run.
+
+/** A global provider, rotation (group of providers) or autoselect (group of rotations). Each node has these in its own files. */
 export interface ConfigItem {
   readonly kind: 'provider' | 'rotation' | 'autoselect';
   readonly id: string;
 }
 
-/** Holds the configuration that one node listed. A listing that it did not serve is empty here. */
+/** The configuration that one node listed. If the node did not serve a listing, that listing is empty here. */
 export interface NodeListings {
   readonly node: string;
   /** The ids on its public page. Undefined if it did not serve the page. */
@@ -40,11 +42,13 @@ export function jsonFrom(view: RunView, node: string, path: string): unknown {
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }
 
-/** Decides for a rotation that is listed without a model. If its configuration was not read, its chats decide. */
+/** True if a rotation that is listed without models really has no providers. Its configuration decides, or else its chats. Undefined if unknown. */
 function isEmptyRotation(view: RunView, node: string, rotation: string): boolean | undefined {
   const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
   if (byConfiguration !== undefined) return byConfiguration;
-  const routes = declaredItems(view).flatMap(({ route, item }) => (item.kind === 'rotation' && item.id === rotation ? route : []));
+  const routes = declaredItems(view)
+    .filter(({ item }) => item.kind === 'rotation' && item.id === rotation)
+    .map(({ route }) => route);
   const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
   if (chats.some(passed)) return false;
   return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? true : undefined;
@@ -57,6 +61,7 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   const rotations = contract.rotationsOf(rotationsJson);
   const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
   const listedEmpty = new Map(rotationsListedEmpty(rotations).map((id) => [id, isEmptyRotation(view, node, id)]));
+  // Whether an autoselect is empty depends on its rotations, and for some rotations that is unknown.
   const surelyEmpty = emptyAutoselects(
     autoselects,
     [...listedEmpty.keys()].filter((id) => listedEmpty.get(id) === true),
@@ -69,7 +74,9 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   for (const id of rotations.keys()) isEmpty.set(itemName({ kind: 'rotation', id }), listedEmpty.has(id) ? listedEmpty.get(id) : false);
   for (const id of autoselects.keys()) {
     const isUndecided = possiblyEmpty.includes(id) || rotationsJson === undefined;
-    isEmpty.set(itemName({ kind: 'autoselect', id }), surelyEmpty.includes(id) || (isUndecided ? undefined : false));
+    const name = itemName({ kind: 'autoselect', id });
+    if (surelyEmpty.includes(id)) isEmpty.set(name, true);
+    else isEmpty.set(name, isUndecided ? undefined : false);
   }
   return {
     node,

@@ -10,7 +10,7 @@ import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unre
 
 const tokenCheckingNodes = oncePer((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
-const isOnOneOf = (nodes: ReadonlySet<string>, { cell }: JudgedCase): boolean => cell.node !== undefined && nodes.has(cell.node);
+const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
 
 export const hasOneNode = (view: RunView): boolean => nodesOf(view).length === 1;
 
@@ -24,9 +24,10 @@ export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolea
 /** A broken node is unreachable, or completes no chat. */
 export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(brokenNodes(view), testCase);
 
+/** True if the node is proven to use another database than the declared one. */
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 
-/** A node may stop responding at its declared address while the balancer still reaches it. */
+/** Returns the nodes that stopped responding at their own address. Only direct requests count, because the balancer may still reach such a node. */
 const nodesStoppedDirectly = oncePer((view: RunView): ReadonlySet<string> => {
   const directSamples = (node: string) =>
     seriesAt(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];

@@ -16,9 +16,10 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { oncePer } from '../../model/once.js';
 
-/** These functions classify nodes. All rules share them, so that one cause is not reported twice. */
+// Classifies nodes by their state, such as unreachable or open to anyone. All diagnosis rules share these classes, so that one cause is not
+// reported twice. A test case has its identifying fields in `cell` and its result in `verdict`.
 
-/** True if the test case shows whether a node responds. A TLS test case counts only if a bad certificate explains why it does not. */
+/** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
 export const concernsResponses = (testCase: JudgedCase): boolean =>
   !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
 
@@ -26,9 +27,9 @@ export const concernsResponses = (testCase: JudgedCase): boolean =>
 export const unreachableNodes = oncePer((view: RunView): ReadonlySet<string> => {
   const silent = nodesOf(view).filter((node) => {
     const cases = directCasesOn(view, node).filter(concernsResponses);
-    const health = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
+    const healthGotNoResponse = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
     const failures = cases.filter((testCase) => testCase.verdict.status === 'fail');
-    return health && !cases.some(passed) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
+    return healthGotNoResponse && !cases.some(passed) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
   });
   return new Set(silent);
 });
@@ -46,15 +47,15 @@ const probesHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some
 /** Returns the nodes that accept callers without a valid token. An open `/health` counts only if nothing else was tested. */
 export const openNodes = oncePer((view: RunView): ReadonlySet<string> => {
   const cases = unauthenticatedCases(view);
-  const open = cases.filter((testCase) => failedWith(testCase, 'let-in') && !probesHealth(testCase));
-  const onlyHealth = cases.every(probesHealth);
-  const letIn = onlyHealth ? cases.filter((testCase) => failedWith(testCase, 'let-in')) : open;
-  // Probes without a valid token are sent last. Until then, a node is open if it says that authentication is off and accepts a forbidden caller.
-  const isLenient = (node = ''): boolean => directCasesOn(view, node).some((testCase) => failedWith(testCase, 'let-in'));
+  const onlyHealthWasTested = cases.every(probesHealth);
+  const wronglyAccepted = cases.filter((testCase) => failedWith(testCase, 'let-in') && (onlyHealthWasTested || !probesHealth(testCase)));
+  // Probes without a valid token are sent last, so a run may lack them. A node is therefore also open if it says that authentication is off
+  // and accepts a forbidden caller.
+  const acceptsForbiddenCaller = (node = ''): boolean => directCasesOn(view, node).some((testCase) => failedWith(testCase, 'let-in'));
   const reportsAuthDisabled = acceptedCases(view).filter(
-    (testCase) => text(testCase, 'refusal') === 'authentication-off' && isLenient(testCase.cell.node),
+    (testCase) => text(testCase, 'refusal') === 'authentication-off' && acceptsForbiddenCaller(testCase.cell.node),
   );
-  return new Set([...letIn, ...reportsAuthDisabled].flatMap((testCase) => (testCase.cell.node === undefined ? [] : [testCase.cell.node])));
+  return new Set([...wronglyAccepted, ...reportsAuthDisabled].map(({ cell }) => cell.node).filter((node) => node !== undefined));
 });
 
 /** Returns the nodes that are proven not to use the declared database. */
@@ -62,7 +63,7 @@ export const nodesOnOtherDatabase = oncePer((view: RunView): ReadonlySet<string>
   const cases = casesOf(view, 'shared-database').filter((testCase) =>
     failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written'),
   );
-  return new Set(cases.flatMap((testCase) => (testCase.cell.node === undefined ? [] : [testCase.cell.node])));
+  return new Set(cases.map(({ cell }) => cell.node).filter((node) => node !== undefined));
 });
 
 /** Returns the nodes whose responses are evidence about tokens: they are reachable, and they check tokens. */

@@ -5,19 +5,26 @@ import { oncePer } from '../../model/once.js';
 import { isBlocked } from './consequences.js';
 import { nodesOnOtherDatabase, nodesWithAuthSignal } from './node-states.js';
 
+// Recognizes the failures of a node that uses another database than the one that the cluster file declares.
+
 /** These checks change the declared database, so a node that uses another database fails them. */
 const CHANGE_CHECKS: readonly CheckId[] = ['revocation', 'config-convergence'];
 
 const isUnknownToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'unknown-token');
 
+/** True if the test case used a user's token. In the `consistency` check, the declared comparison names that identity in its field `as`. */
 const isSentAsUser = (view: RunView, testCase: JudgedCase): boolean => {
-  const item = view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part);
-  return isUser(view, testCase.cell.identity ?? (isOfCheck(testCase, 'consistency') ? item?.as : undefined));
+  const { identity, part: comparisonId } = testCase.cell;
+  const comparison = view.ctx.cluster.consistency.find(({ id }) => id === comparisonId);
+  const comparisonIdentity = isOfCheck(testCase, 'consistency') ? comparison?.as : undefined;
+  return isUser(view, identity ?? comparisonIdentity);
 };
 
+/** True if the node rejected a user's token as unknown. */
 export const refusedUser = (view: RunView, testCase: JudgedCase): boolean =>
   isUnknownToken(testCase) && (isSentAsUser(view, testCase) || text(testCase, 'kind') === 'user');
 
+/** True if the test case is inconclusive because the node refused a chat that it needed. */
 const isChatRefused = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused';
 
 /** True if the test case is one that goes wrong when its node uses a database other than the declared one. */
@@ -29,7 +36,10 @@ export const isEffectOfOtherDatabase = (view: RunView, testCase: JudgedCase): bo
   isChatRefused(testCase) ||
   (isSentAsUser(view, testCase) && isBlocked(testCase));
 
-/** Returns the rejected token probes if no token-checking node knows any of several users, and nothing else shows which database the nodes use. */
+/**
+ * Returns the probes of user tokens, if every node that checks tokens rejects the tokens of all users (at least 2) as unknown.
+ * The set is empty if other results already show which database the nodes use.
+ */
 export const everyUserUnknown = oncePer((view: RunView): ReadonlySet<JudgedCase> => {
   const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
   const cases = acceptedCases(view).filter(({ cell }) => tokenCheckingNodes.has(cell.node ?? '') && isUser(view, cell.identity));
@@ -37,5 +47,7 @@ export const everyUserUnknown = oncePer((view: RunView): ReadonlySet<JudgedCase>
     nodesOnOtherDatabase(view).size > 0 ||
     casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase)) ||
     directChats(view).some((testCase) => isUser(view, testCase.cell.identity) && passed(testCase));
-  return new Set(!hasOtherEvidence && new Set(cases.map(({ cell }) => cell.identity)).size > 1 && cases.every(isUnknownToken) ? cases : []);
+  const hasSeveralUsers = new Set(cases.map(({ cell }) => cell.identity)).size > 1;
+  if (hasOtherEvidence || !hasSeveralUsers) return new Set();
+  return new Set(cases.every(isUnknownToken) ? cases : []);
 });

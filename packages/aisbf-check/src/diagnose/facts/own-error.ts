@@ -11,7 +11,10 @@ function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
 
 const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider === undefined && factors.candidates === undefined;
 
-/** True if the node returns the same errors to requests that need no provider. They are then no evidence that it cannot reach this provider. */
+/**
+ * True if the errors of a node's chats over this provider are the node's own: it returns the same errors to requests that need no provider.
+ * Such errors are no evidence that the node cannot reach the provider.
+ */
 export function isOwnError(view: RunView, node: string, provider: string): boolean {
   const errorsWithoutProvider = new Set(
     directCasesOn(view, node)

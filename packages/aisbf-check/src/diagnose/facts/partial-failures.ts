@@ -16,6 +16,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange, exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 
+// Decides whether failures are the fault of one node, or have a cause that all nodes share, such as a provider.
+
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */
 export const isClientRateLimited = (testCase: JudgedCase): boolean =>
   (failedWith(testCase, 'rate-limited') && text(testCase, 'by') === 'client') ||
@@ -26,6 +28,7 @@ export function failsRegardlessOfRequest(view: RunView, node: string, example: J
   const nodeCases = directCasesOn(view, node);
   if (isClientRateLimited(example)) return nodeCases.some(isClientRateLimited);
   const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, example));
+  // A failure of a request that is no chat involves no provider. Slow chats count too, if the node passes no latency test.
   const isNeverInTime =
     failedWith(example, 'too-slow') && !nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && passed(testCase));
   return sameFailures.some((testCase) => isNeverInTime || !isChat(testCase));
@@ -34,20 +37,21 @@ export function failsRegardlessOfRequest(view: RunView, node: string, example: J
 const countProviders = (chats: readonly JudgedCase[]): number =>
   unique(chats.map((testCase) => testCase.factors.provider ?? text(testCase, 'provider') ?? `route ${testCase.cell.route}`)).length;
 
-/**
- * True if failures on one node are specific to that node. Its chats must not fail in the same way on the control nodes, and must not all use
- * one of several providers. Broken nodes are no controls, nor are nodes with the same general failure; with those, some control must pass.
- */
+/** True if these failures of one node are specific to that node. Failed chats are compared with the same chats on other working nodes. */
 export function areNodeSpecificFailures(view: RunView, failures: readonly JudgedCase[]): boolean {
   const chats = failures.filter(isChat);
   const [first] = chats;
   if (first === undefined) return true;
   const others = nodesOf(view).filter((node) => node !== first.cell.node && !brokenNodes(view).has(node));
+  // Controls are the nodes to compare with. A node that has the same failure for every kind of request is not suitable.
   const controls = new Set(others.filter((node) => !failsRegardlessOfRequest(view, node, first)));
   const controlChats = chats.flatMap((testCase) => sameChatOnEachNode(view, testCase)).filter(({ cell }) => controls.has(cell.node ?? ''));
-  if (controlChats.some((twin) => failsWithSameCode(twin, first)) || (controls.size < others.length && !controlChats.some(passed)))
-    return false;
-  return countProviders(chats) > 1 || countProviders(directChats(view)) === 1 || failures.length > chats.length;
+  if (controlChats.some((chat) => failsWithSameCode(chat, first))) return false;
+  // If some nodes were unsuitable, a chat must pass on a control to show that the failure is not cluster-wide.
+  if (controls.size < others.length && !controlChats.some(passed)) return false;
+  // If only the chats of one of several providers fail, that provider may be the cause.
+  const hasFailuresBesidesChats = failures.length > chats.length;
+  return countProviders(chats) > 1 || countProviders(directChats(view)) === 1 || hasFailuresBesidesChats;
 }
 
 /** Returns the times at which the requests of a test case ended. */
@@ -62,6 +66,7 @@ export function isCutByOutage(view: RunView, testCase: JudgedCase, node = ''): b
   const endMs = decisiveExchange(view, testCase)?.toMs;
   const outage = directCasesOn(view, node).find((one) => text(one, 'pattern') === 'outages');
   if (endMs === undefined || outage === undefined) return false;
+  // The node must stay silent for the minimum outage, or until the next request of the outage's test case ends.
   const untilMs = Math.min(endMs + MIN_OUTAGE_MS, ...endsOf(view, outage).filter((ms) => ms >= endMs));
   return !exchangesWith(view, node).some(({ fromMs, toMs }) => fromMs >= endMs && toMs <= untilMs);
 }

@@ -7,18 +7,19 @@ import { quotedStatusIn } from './error-classes.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 
-/** A stream may also break on its way from the node, so it counts only where it quotes the provider's status. */
+// Collects the direct chats with each AI provider, and finds the cause that their errors name. The `reading` of a call is its parsed response.
+
+/** True for a chat that names one provider. A stream may also break after the node, so it counts only if it quotes the provider's status. */
 function isDirectCall(call: Responded): boolean {
   const { chat } = call.request;
   return chat?.kind === 'direct' && (chat.stream === undefined || providerStatusOf(call) > 0);
 }
 
-const callsByProvider = oncePer((view: RunView) =>
-  groupedBy(
-    nodesOf(view).flatMap((node) => (brokenNodes(view).has(node) ? [] : exchangesWith(view, node))),
-    (call) => (isDirectCall(call) ? call.request.factors.provider : undefined),
-  ),
-);
+const callsByProvider = oncePer((view: RunView) => {
+  const workingNodes = nodesOf(view).filter((node) => !brokenNodes(view).has(node));
+  const exchanges = workingNodes.flatMap((node) => exchangesWith(view, node));
+  return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
+});
 
 /** Returns every direct chat with a provider that a node responded to, from any check. */
 export const callsTo = (view: RunView, provider: string): readonly Responded[] => callsByProvider(view).get(provider) ?? [];
@@ -29,6 +30,7 @@ export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.c
 export const failedCallsTo = (view: RunView, provider: string): readonly Responded[] =>
   callsTo(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
+/** Returns the provider's HTTP status that the node's error quotes, or 0 if it quotes none. */
 export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
 
 /** Returns the provider's HTTP status if all these failures quote the same one. */

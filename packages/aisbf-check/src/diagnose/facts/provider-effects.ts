@@ -3,7 +3,10 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isBlocked } from './consequences.js';
 import { isProviderCode } from './controls.js';
 
-/** True if the test case lacked a completion that it needs and names no provider. `prefix-isolation` counts only if no node is blamed. */
+/**
+ * True if a cache or database test lacked the completed chat that it needs: the chat failed, or was skipped to avoid a provider cooldown.
+ * @param node the node that the failure is limited to, if any. A `prefix-isolation` test counts only without such a limit.
+ */
 function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: string | undefined): boolean {
   const wasSkipped = testCase.verdict.status === 'not-evaluated' && text(testCase, 'because') === 'would-trip-cooldown';
   if (!hasChatFailed && !wasSkipped) return false;
@@ -14,10 +17,12 @@ function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: str
 export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const servingNode = servedNode(testCase);
-    if (node !== undefined && servingNode !== undefined && servingNode !== node) return false;
+    const wasServedElsewhere = node !== undefined && servingNode !== undefined && servingNode !== node;
+    if (wasServedElsewhere) return false;
     const providers = providersOf(testCase);
-    const hasChatFailed =
-      testCase.verdict.status === 'unknown' && text(testCase, 'chat') !== undefined && text(testCase, 'chat') !== 'refused';
+    // An inconclusive test case records in `chat` why its chat did not complete. A refused token is not the provider's fault.
+    const chatProblem = text(testCase, 'chat');
+    const hasChatFailed = testCase.verdict.status === 'unknown' && chatProblem !== undefined && chatProblem !== 'refused';
     if (providers.length === 0) return lacksCompletion(testCase, hasChatFailed, node);
     if (!providers.includes(provider)) return false;
     if (failed(testCase)) return isProviderCode(testCase.verdict.code) && text(testCase, 'by') !== 'client';

@@ -3,12 +3,15 @@ import { groupedBy, isUser } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** With 2 workers, this many identical requests all reach the same worker in less than 1% of runs. */
+/** With 2 worker processes on a node, this many identical requests all reach the same worker in less than 1% of runs. */
 const MIN_REPEATS = 8;
 
 const isRejected = ({ reading }: Responded): boolean => reading.refusal === 'unknown-token';
 
-/** True if the path decides whether a node knows a user's token. If the worker decided, equal requests would get different responses. */
+/**
+ * True if a node rejects a user's token as unknown on some paths, every time. That rules out a single faulty worker process, with which
+ * identical requests would get different responses.
+ */
 export function rejectsUsersByPath(view: RunView, node: string): boolean {
   const equalRequests = groupedBy(exchangesWith(view, node), ({ request: { method, path, bearer } }) =>
     bearer.kind === 'identity' && isUser(view, bearer.id) ? JSON.stringify([method, path, bearer.id]) : undefined,

@@ -3,6 +3,8 @@ import { responseView } from '../../contracts/http-response.js';
 import { directChats, failed, failedWith, providersOf, text, texts, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
+// Decides whether routes still work when a provider is broken, because another provider can take over.
+
 /** Returns the members of each rotation (a group of providers that stand in for each other), once for each node that listed it. */
 function listedRotations(view: RunView): readonly (readonly Member[])[] {
   const path = view.ctx.contract.endpoints.rotations.path;
@@ -17,27 +19,30 @@ function listedRotations(view: RunView): readonly (readonly Member[])[] {
 /** Returns the candidate providers of the rotation test cases. This is the fallback if no node listed its rotations. */
 const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
   directChats(view)
-    .filter((cell) => text(cell, 'kind') === 'rotation' || text(cell, 'kind') === 'autoselect')
-    .map((cell) => cell.factors.candidates ?? texts(cell, 'candidates'));
+    .filter((chat) => text(chat, 'kind') === 'rotation' || text(chat, 'kind') === 'autoselect')
+    .map((chat) => chat.factors.candidates ?? texts(chat, 'candidates'));
 
 /** Returns the declared routes that call the provider directly, so that no rotation can replace it. */
 export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
-  cluster.routes.flatMap(({ id, model }) => {
-    const named = contract.parseModel(model);
-    return (named?.kind === 'provider' || named?.kind === 'user-provider') && named.id === provider ? id : [];
-  });
+  cluster.routes
+    .filter(({ model }) => {
+      const target = contract.parseModel(model);
+      return (target?.kind === 'provider' || target?.kind === 'user-provider') && target.id === provider;
+    })
+    .map(({ id }) => id);
 
+/** Returns the providers that can respond to a chat: those that its result records, or else all that its route may reach. */
 function respondersOf(testCase: JudgedCase): readonly string[] {
   const responders = texts(testCase, 'responders');
   return responders.length > 0 ? responders : providersOf(testCase);
 }
 
-/** True if every declared route that may reach the provider has another provider that is not broken, and none of them failed. */
+/** True if every declared route that may reach the provider has another provider that is not broken, and no chat over these routes failed. */
 export const routesSurviveWithout = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
   routesNaming(view, provider).length === 0 &&
   directChats(view)
-    .filter((cell) => providersOf(cell).includes(provider))
-    .every((cell) => !failed(cell) && respondersOf(cell).some((other) => other !== provider && !broken.has(other)));
+    .filter((chat) => providersOf(chat).includes(provider))
+    .every((chat) => !failed(chat) && respondersOf(chat).some((other) => other !== provider && !broken.has(other)));
 
 /** Returns the declared routes that only broken providers can serve. */
 export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
@@ -48,16 +53,16 @@ export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>
     }),
   );
 
-/** True if the provider is in at least one rotation, each of its rotations has another working member, and none of them failed. */
+/** True if the provider is in at least one rotation, each of its rotations has another working member, and none of these rotations failed. */
 export function isCoveredByRotations(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
   const known = listedRotations(view).map((members) => members.map((member) => member.provider));
   const rotations = (known.length > 0 ? known : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
   const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
-  const hasFailedRotation = directChats(view).some((cell) => {
-    const kind = text(cell, 'kind');
+  const hasFailedRotation = directChats(view).some((chat) => {
+    const kind = text(chat, 'kind');
     if (kind !== 'rotation' && kind !== 'autoselect') return false;
-    const candidates = cell.factors.candidates ?? texts(cell, 'candidates');
-    return candidates.includes(provider) && failedWith(cell, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
+    const candidates = chat.factors.candidates ?? texts(chat, 'candidates');
+    return candidates.includes(provider) && failedWith(chat, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
   });
   return rotations.length > 0 && rotations.every(hasWorkingMember) && !hasFailedRotation;
 }

@@ -1,17 +1,20 @@
 import { isNodesOwnError, providersOf, text } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 
+// Works out which AI provider served a chat, when its route could have used several.
+
 const hasCompleted = (testCase: JudgedCase): boolean => text(testCase, 'meaning') === 'completed';
 
 /** Returns the providers that identify themselves in all their completions. Some provider APIs do not. */
 export function namedProviders(cases: readonly JudgedCase[]): ReadonlySet<string> {
   const completions = cases.filter(hasCompleted);
-  const named = new Set(completions.flatMap((testCase) => text(testCase, 'servedProvider') ?? []));
+  const selfIdentifying = new Set(completions.flatMap((testCase) => text(testCase, 'servedProvider') ?? []));
   for (const testCase of completions) {
     const [only, ...others] = providersOf(testCase);
-    if (only !== undefined && others.length === 0 && text(testCase, 'servedProvider') === undefined) named.delete(only);
+    // A completion without a name, from the only possible provider, proves that this provider does not always identify itself.
+    if (only !== undefined && others.length === 0 && text(testCase, 'servedProvider') === undefined) selfIdentifying.delete(only);
   }
-  return named;
+  return selfIdentifying;
 }
 
 /**

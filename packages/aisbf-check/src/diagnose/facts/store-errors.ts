@@ -23,7 +23,7 @@ export const isRedisClusterError = (testCase: JudgedCase): boolean => storeSaid(
 
 export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(text(testCase, 'message'));
 
-/** True if a statement that this run sent itself failed, as opposed to a request to a node. */
+/** True if an SQL statement failed that this run sent to MySQL itself, as opposed to a request to a node. */
 export const isFailedStatement = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'query-failed') && isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
 
@@ -31,14 +31,16 @@ export const isMysqlServing = oncePer((view: RunView): boolean =>
   [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
 );
 
-/** True if several look-ups failed and later passed. No broken table or row behaves like that. */
+/** True if more than one kind of database lookup failed and then passed when repeated. No broken table or row behaves like that. */
 export const isMysqlIntermittent = oncePer((view: RunView): boolean => {
-  const lookUps = groupedBy(seriesAt(view, 'store', 'mysql')?.samples ?? [], ({ exchange }) =>
+  const requestsNeedingMysql = seriesAt(view, 'store', 'mysql')?.samples ?? [];
+  const equalLookUps = groupedBy(requestsNeedingMysql, ({ exchange }) =>
     exchange?.request.method === 'GET' ? JSON.stringify([exchange.request.path, exchange.request.factors]) : undefined,
   );
-  return (
-    [...lookUps.values()].filter((samples) => samples.some((sample, index) => !sample.failed && samples[index - 1]?.failed)).length > 1
+  const recovered = [...equalLookUps.values()].filter((attempts) =>
+    attempts.some((attempt, index) => !attempt.failed && attempts[index - 1]?.failed),
   );
+  return recovered.length > 1;
 });
 
 export const isRedisLosingKeys = (view: RunView): boolean => casesOf(view, 'redis-health').some(failsWith('keys-vanish', 'writes-refused'));

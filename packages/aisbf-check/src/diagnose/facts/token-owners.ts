@@ -1,7 +1,7 @@
 import { casesOf, flag, identityOf, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** Returns the test case that looked up an identity's token in the database. */
+/** Returns the test case that looked up the database row of an identity's token. An identity is a caller that the cluster file declares. */
 export const rowCase = (view: RunView, id: string): JudgedCase | undefined =>
   casesOf(view, 'identities').find((testCase) => testCase.cell.part === 'row' && testCase.cell.identity === id);
 

@@ -1,18 +1,20 @@
 import type { FindingDefinition } from './definition.js';
 import * as definitions from './definitions.js';
 
+// The catalogue of all findings that the diagnosis can report.
+
 /** Every definition with its literal types, from which the compiler derives ids, variant names and placeholders. */
 export type KnownDefinition = (typeof definitions)[keyof typeof definitions];
 
 export type FindingId = KnownDefinition['id'];
 
-/** A definition whose ids the compiler has checked. */
+/** A definition whose own id, and the ids of the findings that it takes precedence over, are known to exist. */
 export interface CatalogueEntry extends FindingDefinition {
   readonly id: FindingId;
   readonly outranks?: readonly FindingId[];
 }
 
-/** All findings, sorted by id. Of two equal claims, the diagnosis prefers the earlier one. */
+/** All findings, sorted by id. If 2 proposed findings are equally strong, the diagnosis prefers the one that comes first here. */
 export const catalogue: readonly CatalogueEntry[] = Object.values(definitions).toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
 const byId = new Map<string, CatalogueEntry>(catalogue.map((definition) => [definition.id, definition]));

@@ -1,8 +1,11 @@
 import type { FindingDefinition } from './definition.js';
 
 // Defines the findings for failures that no rule explains, and that only correlate with a component or follow a pattern.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// The diagnosis chooses a finding and one of its `variants`, which override its fields, and fills in the {placeholders}.
+// A `tied` variant applies if another component, the rival, explains the failures as well as the suspect does.
+// `followsQuotedError` lets the class of the error messages, such as DNS or TLS, replace the first troubleshooting step (`firstCheck`).
 
+/** The wording for a pair of components of which either may be the cause. The user keeps one of them and changes the other. */
 const TIED_PAIR = {
   title: 'Requests fail {pair}',
   firstCheck: 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.',
@@ -24,7 +27,7 @@ const tiedWithRival = <const One extends string, const Several extends string>(o
     firstCheck: `Send a request with ${one} {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.`,
   }) as const;
 
-/** The nodes failed with an exception of their own. The suspect then only says which requests run into it. */
+/** The wording for an unhandled exception in the nodes. The suspect is then not the cause: it only says which requests hit the exception. */
 const SERVER_ERROR = {
   layer: 'node',
   symptom: null,
@@ -38,6 +41,7 @@ const SERVER_ERROR = {
   firstCheck: "Read the traceback of one such request in a node's log. Then look at what was last deployed, migrated or configured.",
 } as const;
 
+/** The entry is the way by which requests enter the cluster: through the balancer, or directly at a node. */
 export const failuresCorrelateWithEntry = {
   id: 'failures-correlate-with-entry',
   title: 'Failures correlate with {suspect}',
@@ -89,6 +93,7 @@ export const failuresCorrelateWithNode = {
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
+/** Requests fail only for a combination of 2 components, such as one identity on one node. */
 export const failuresCorrelateWithPair = {
   id: 'failures-correlate-with-pair',
   title: 'Requests fail {pair}',
@@ -158,6 +163,7 @@ export const failuresCorrelateWithStore = {
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
+/** A vantage point is a machine from which the cluster was probed. */
 export const failuresCorrelateWithVantage = {
   id: 'failures-correlate-with-vantage',
   title: correlatesWith('vantage point', 'vantage points'),

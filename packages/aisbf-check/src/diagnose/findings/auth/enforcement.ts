@@ -10,14 +10,18 @@ import { balancedChats, balancedReads, failuresOfNodes } from '../effects.js';
 import { areAllFailures } from '../match-queries.js';
 
 // Defines the findings for nodes that do not enforce authentication as declared.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// The result code `let-in` means that a node accepted a request that it must reject.
 
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
   listed(cases, ({ cell }) => (cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token'));
 
+/** True if a node without authentication accepted a caller that has no valid token. */
 const acceptsStranger = (testCase: JudgedCase, view: RunView): boolean =>
   failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnOpenNode(view, testCase);
 
+/** The side effects and evidence that both findings about disabled authentication share. */
 const authenticationOff: Explanation = {
   explains(match) {
     const followsFromOpenNode = failsWith(
@@ -121,8 +125,9 @@ export const nodeAcceptsForbiddenCallers = {
     component: 'node',
     codes: ['let-in'],
     where: (testCase, view) => isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnOpenNode(view, testCase),
+    // Only nodes that check tokens count when deciding whether every node is affected.
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) => failures.map(({ cell }) => fact`${cell.identity} is accepted at ${cell.part}`),
+    facts: ({ failures }) => failures.map(({ cell: { identity, part: endpoint } }) => fact`${identity} is accepted at ${endpoint}`),
   },
 } as const satisfies FindingDefinition;
 

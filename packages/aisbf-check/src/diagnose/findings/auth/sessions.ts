@@ -5,14 +5,18 @@ import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for nodes that do not accept each other's dashboard sessions.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, `when` must hold for them, and `facts` are the lines of evidence. A `fact` with a
+// missing value is undefined. `variants` override parts of a finding in special cases.
 
+/** True for the sub-test that compares whose sessions each node accepts. Its result lists those nodes in `honours`. */
 const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
 
+/** True if no group of nodes that accept each other's sessions is a majority. */
 const lacksMajority = (view: RunView): boolean =>
   view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
 
-const gaveSession = ({ failures }: Match): boolean =>
+/** True if the run logged in on the failing node itself. The result lists the nodes with a login in `anchors`. */
+const wasLoggedInOn = ({ failures }: Match): boolean =>
   failures.some((testCase) => texts(testCase, 'anchors').includes(testCase.cell.node ?? ''));
 
 export const nodeOwnSessionSecret = {
@@ -37,7 +41,7 @@ export const nodeOwnSessionSecret = {
   variants: {
     // The run logs in on the first nodes only, so it may be unknown whether this one accepts its own.
     'own-untested': {
-      when: (match) => !gaveSession(match),
+      when: (match) => !wasLoggedInOn(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',
       likely: [
         { cause: 'It has its own session_secret.key', check: 'a login at {suspect} itself lasts' },
@@ -45,7 +49,7 @@ export const nodeOwnSessionSecret = {
       ],
     },
     'no-session': {
-      when: (match) => gaveSession(match) && match.failures.every((testCase) => texts(testCase, 'honours').length === 0),
+      when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => texts(testCase, 'honours').length === 0),
       title: '{suspect} accepts no dashboard session, not even its own',
       likely: [
         { cause: 'A proxy in front of it removes the Cookie header', check: "a login at the node's own port lasts" },
@@ -76,6 +80,7 @@ export const sessionsNotShared = {
   },
   variants: {
     'two-nodes': {
+      // Either of the 2 nodes may be the wrong one, so each is also listed as an alternative suspect (rival).
       when: ({ nodes }) => nodes.length === 2,
       suspects: ({ suspects }) => suspects,
       rivals: ({ suspects }) => suspects.map((suspect) => [suspect]),

@@ -9,13 +9,17 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases } from '../effects.js';
 
 // Defines the findings for tokens and users that the nodes reject, or that differ from their declaration.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding in special cases. A finding or variant without `detect` is chosen by a rule elsewhere.
+// Where 2 findings explain the same failures, `outranks` says which one is reported.
 
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => refusedUser(view, testCase)),
   ...view.cells.filter((testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlocked(testCase)),
 ];
 
+/** Returns the failures that follow when a token's database row, such as its owner or scope, differs from the declaration. */
 const failuresFromOtherRow = ({ cases }: Match): readonly JudgedCase[] =>
   cases.filter(failsWith('refused', 'let-in', 'route-unknown', 'provider-unknown', 'differs', 'not-as-declared'));
 

@@ -30,8 +30,11 @@ import { resendChat } from '../next-commands.js';
 import { failingStreams, noUpstream, noUpstreamAfterWait } from './likely-causes.js';
 
 // Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding. All variants whose `when` holds are applied, and then the first whose `refinesWhen` holds.
 
+/** Returns the test cases of the chats and reads that went through the balancer. */
 const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
 
 const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(passed);
@@ -39,14 +42,16 @@ const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(passe
 const someNodeResponds = (view: RunView): boolean =>
   view.cells.some((testCase) => isDirect(testCase) && passed(testCase) && concernsResponses(testCase));
 
+/** True if the node said that the request had no token. Such failures have a finding of their own. */
 const hasLostToken = (testCase: JudgedCase): boolean => hasRefusal(testCase, 'missing-authorization');
 
-/** True if the response names no upstream, or if the upstream does not matter because every request fails. */
+/** True if the failure is not tied to one upstream node: the response names none, or every request through the balancer fails. */
 const isOfAnyUpstream = (view: RunView, testCase: JudgedCase): boolean =>
   (servedNode(testCase) ?? text(testCase, 'servedRaw')) === undefined || ![...balancerTraffic(view)].some(passed);
 
 function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean {
   if (!failed(testCase)) return false;
+  // `excess` is false if the reads fail no more often through the balancer than on the nodes themselves.
   if (failedWith(testCase, 'balancer-failed')) return !dataIs(testCase, 'excess', false);
   if (isOfCheck(testCase, 'streaming')) return !hasCode(testCase, 'buffered', 'upstream-failed') && passesOnEveryNode(view, testCase);
   return (
@@ -58,14 +63,20 @@ function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean 
   );
 }
 
-const failingChatsOf = oncePer((match: Match) =>
+/** Returns what distinguishes the failing chats from those that pass, such as their path. */
+const scopeOfFailingChats = oncePer((match: Match) =>
   scopeOfChats(match.view, [
     ...match.failures.filter(({ cell }) => cell.route !== undefined),
     ...trafficOf(match).filter(isChat).filter(passed),
   ]),
 );
 
-const errorOf = oncePer((match: Match) => classifyBalancerErrors(errorResponsesOf(match.view, match.failures), failingChatsOf(match)));
+/** Above this share of errors that come from nodes, the balancer is taken to forward requests in a changed form. */
+const MIN_SHARE_OF_NODE_ERRORS = 0.9;
+
+const errorKindOf = oncePer((match: Match) =>
+  classifyBalancerErrors(errorResponsesOf(match.view, match.failures), scopeOfFailingChats(match)),
+);
 
 export const balancerFails = {
   id: 'balancer-fails',
@@ -96,7 +107,7 @@ export const balancerFails = {
       fact`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
       ...errorsInTheirWords(match.view, match.failures),
       ...evenWaitFacts(errorResponsesOf(match.view, match.failures)),
-      ...scopeFacts(failingChatsOf(match)),
+      ...scopeFacts(scopeOfFailingChats(match)),
       ...match.cases.filter(isBalancerReads).flatMap(comparisonOf),
     ],
   },
@@ -108,6 +119,7 @@ export const balancerFails = {
       firstCheck:
         'Check which nodes the balancer considers healthy, and read its error log. A health check of /health without a token gets 401.',
     },
+    // A rule elsewhere chooses this variant, so it has no condition.
     rejects: {
       title: "Every request from here is rejected at the balancer's address",
       symptom: null,
@@ -116,7 +128,7 @@ export const balancerFails = {
         "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the balancer demands a login of its own.",
     },
     'changes-requests': {
-      when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > 0.9,
+      when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > MIN_SHARE_OF_NODE_ERRORS,
       title: 'Every node rejects requests that come through the balancer',
       firstCheck:
         'Compare a request as it arrives at a node with the one that was sent: the balancer may rewrite its path, or drop headers. Check the path in `entry.url` too.',
@@ -144,7 +156,7 @@ export const balancerFails = {
       firstCheck: 'Set `entry.url` to {address}, and let applications use it: after a redirect most clients send a POST as a GET.',
     },
     'unknown-path': {
-      refinesWhen: (match) => errorOf(match) === 'unknown-path',
+      refinesWhen: (match) => errorKindOf(match) === 'unknown-path',
       firstCheck:
         "Compare the path in `entry.url` with the one that applications use, then the balancer's rules that match or rewrite paths.",
     },
@@ -153,21 +165,21 @@ export const balancerFails = {
       title: 'The balancer redirects API requests to a login or another page',
       firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
     },
-    'no-upstream': { refinesWhen: (match) => errorOf(match) === 'no-upstream', ...noUpstream },
-    'no-upstream-after-wait': { refinesWhen: (match) => errorOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWait },
+    'no-upstream': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream', ...noUpstream },
+    'no-upstream-after-wait': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWait },
     'own-page': {
-      refinesWhen: (match) => errorOf(match) === 'own-page',
+      refinesWhen: (match) => errorKindOf(match) === 'own-page',
       firstCheck:
         'Find the rule that serves the quoted page in place of the API: a maintenance page, a default host, a login or a bot challenge.',
     },
     'one-path': {
-      refinesWhen: (match) => errorOf(match) === 'one-path',
+      refinesWhen: (match) => errorKindOf(match) === 'one-path',
       title: 'Requests below one path fail through the balancer only',
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
-    streams: { refinesWhen: (match) => errorOf(match) === 'streams', ...failingStreams },
+    streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreams },
     partly: {
-      refinesWhen: (match) => errorOf(match) === 'partly',
+      refinesWhen: (match) => errorKindOf(match) === 'partly',
       title: 'Some requests fail through the balancer, and on no node directly',
       firstCheck:
         "Read the balancer's log at one failing request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",

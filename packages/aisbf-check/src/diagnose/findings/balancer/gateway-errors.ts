@@ -2,7 +2,9 @@ import type { FindingDefinition } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, failingStreams, noUpstream, noUpstreamAfterWait, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 // Defines the findings for errors that the balancer generates itself: gateway errors, rate limits and time-outs.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// Diagnosis rules elsewhere choose a finding and one of its `variants`, which override its fields, and fill in the {placeholders}.
+// `likely` lists possible causes, `firstCheck` is the first troubleshooting step, and `fix` says where the correction belongs (`harness` is
+// the setup of this tool). Where 2 findings explain the same failures, `outranks` says which one is reported.
 
 const NO_UPSTREAM_TITLE = 'The balancer reports no available node for some requests';
 

@@ -9,15 +9,20 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 // Defines the findings for a balancer that changes, repeats or misdelivers requests and responses.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `likely` lists possible causes, and `firstCheck` is the first troubleshooting step.
 
+/** True for the sub-test (`kept`) that reads an address after its owner did. A response that is misdelivered there came from a cache. */
 const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
+/** Describes who received another caller's response, and how often. */
 function misdelivery(testCase: JudgedCase): string | undefined {
   const share = fact`${listed(testCase, 'misdelivered')} of ${listed(testCase, 'of')} requests`;
   return fact`${listedWithAnd(testCase, 'readers')} got what only ${text(testCase, 'owner')} may read (GET ${text(testCase, 'path')}): ${share}`;
 }
 
+/** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
 function usageRowCounts({ verdict: { data } }: JudgedCase): string | undefined {
   const rows = data['rows'];
   return isList(rows) && rows.length > 0 ? rows.join(', ') : undefined;

@@ -1,6 +1,7 @@
 import type { PossibleCause, Variant } from '../definition.js';
 
-/** Causes that several findings about the balancer share. A run cannot distinguish the balancer from a proxy in front of it or behind it. */
+// Possible causes and wordings that several findings about the balancer share. Each cause comes with a `check` that confirms it.
+// A run cannot distinguish the balancer from a proxy in front of it or behind it, so those proxies are possible causes too.
 
 export const PROXY_BEHIND_BALANCER: PossibleCause = {
   cause: 'a proxy between the balancer and the nodes does it',
@@ -30,7 +31,7 @@ const NO_ROUTE: PossibleCause = {
 const NO_UPSTREAM_CHECK =
   "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
 
-/** A balancer without a healthy node says so at once. */
+/** The wording for an immediate "no upstream" error. A balancer without a healthy node responds at once, so ejected nodes come first. */
 export const noUpstream: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
 
 /** A constant delay before the error points to a time-out, either in the queue or while connecting. */

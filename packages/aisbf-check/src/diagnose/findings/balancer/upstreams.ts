@@ -10,10 +10,13 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHas } from '../match-queries.js';
 
 // Defines the findings for a balancer whose upstreams differ from the declared nodes, or that cannot reach one.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding in special cases, and `values` fill its {placeholders}.
 
 const upstreamNames = ({ failures }: Match): string | undefined => listed(failures, (testCase) => Object.keys(map(testCase, 'upstreams')));
 
+/** Returns a command with enough requests for a round-robin balancer to use each declared node, and one undeclared node, twice. */
 const probeEveryUpstream = ({ view }: Match): string => probeBalancer(view, 2 * nodesOf(view).length + 2);
 
 const upstreamFacts = (match: Match) => [
@@ -21,16 +24,22 @@ const upstreamFacts = (match: Match) => [
   fact`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
 ];
 
-/** The failed chats that an undeclared upstream served, or that the balancer lost although every node completes them. */
+/** Returns the failed chats that an undeclared upstream served (`servedRaw` has its name), or that pass directly but were lost by the balancer. */
 const chatsLostToUpstream = ({ view, cases }: Match): readonly JudgedCase[] =>
   cases
     .filter((testCase) => isChat(testCase) && failed(testCase) && servedNode(testCase) === undefined)
     .filter((chat) => hasData(chat, 'servedRaw') || (failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat)));
 
-/** A node with a larger share of the traffic would have served one of the requests in 95% of runs. */
-function unseenPercent(failures: readonly JudgedCase[]): number | undefined {
+/** The accepted probability that a node with a larger share of the traffic served none of the requests by chance. */
+const CHANCE_OF_MISSING_NODE = 0.05;
+
+/** Returns an upper bound, in percent, for the traffic share of a node that served none of the requests. */
+function maxTrafficPercent(failures: readonly JudgedCase[]): number | undefined {
   const requests = highest(failures, 'requests');
-  return requests === undefined ? undefined : Math.ceil(100 * (1 - 0.05 ** (1 / Math.max(1, requests))));
+  if (requests === undefined) return undefined;
+  // Solves (1 - share) ** requests = CHANCE_OF_MISSING_NODE.
+  const share = 1 - CHANCE_OF_MISSING_NODE ** (1 / Math.max(1, requests));
+  return Math.ceil(100 * share);
 }
 
 export const balancerKeepsDeadNode = {
@@ -82,7 +91,7 @@ export const balancerUsesUnknownUpstream = {
   values: { upstreams: upstreamNames },
   variants: {
     'new-node': {
-      // An upstream that fails as all declared nodes do is no different from them.
+      // The upstream behaves like a node of this cluster: it responds as they do, and fails only the chats that they fail too.
       when: (match) =>
         match.failures.some((testCase) => flag(testCase, 'respondAsNodes')) &&
         chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),
@@ -121,11 +130,12 @@ export const balancerMissesNode = {
     suspects: ({ suspects }) => [balancerSuspect, ...suspects],
     facts: ({ failures }) => [
       fact`none of ${listed(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
-      fact`if the responses identify their nodes correctly, it gets less than ${unseenPercent(failures)} % of the requests`,
+      fact`if the responses identify their nodes correctly, it gets less than ${maxTrafficPercent(failures)} % of the requests`,
     ],
     next: probeEveryUpstream,
   },
   variants: {
+    // The cluster file says explicitly that this node is no standby, so it must get traffic.
     declared: {
       when: someFailureHas('standby', false),
       severity: 'error',

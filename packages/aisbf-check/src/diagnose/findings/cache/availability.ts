@@ -11,7 +11,9 @@ import { runRedisCli } from '../next-commands.js';
 import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
 
 // Defines the findings for a shared Redis that is unreachable or slow.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding, either `when` a condition holds or with a `detect` of their own.
 
 const UNREACHABLE_CAUSES: Wording['likely'] = [
   { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
@@ -21,17 +23,18 @@ const UNREACHABLE_CAUSES: Wording['likely'] = [
   },
 ];
 
-const needsRedis = ({ seen }: RunView, { verdict }: JudgedCase): boolean =>
-  verdict.evidence.some((key) => {
-    const request = seen.get(key)?.question;
+/** True if the node needed its cache for one of the test case's requests. */
+const needsRedis = ({ seen: observations }: RunView, { verdict: result }: JudgedCase): boolean =>
+  result.evidence.some((requestKey) => {
+    const request = observations.get(requestKey)?.question;
     return request?.kind === 'http' && request.needsCache === true;
   });
 
 /** True if requests are late on every node and over several providers. */
 function isLateEverywhere(view: RunView): boolean {
   const late = lateForStore(view);
-  const levelCount = (factor: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[factor] ?? [])).size;
-  return levelCount('provider') > 1 && levelCount('node') === nodesOf(view).length;
+  const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
+  return countDistinct('provider') > 1 && countDistinct('node') === nodesOf(view).length;
 }
 
 function waitingNodesFact(view: RunView): string | undefined {
@@ -39,10 +42,12 @@ function waitingNodesFact(view: RunView): string | undefined {
   return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'listings of models'} are late or unanswered: nodes wait for Redis`);
 }
 
+/** Compares the duration of the chats that ran during a stall of Redis with that of the other chats. */
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
-  const chatsMs = (group: 'met' | 'others') => (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), group);
-  const stalled = failures.filter((testCase) => chatsMs('met')(testCase) > 0);
-  return fact`chats that met a stall took ${listed(stalled, chatsMs('met'))} ms, others ${listed(stalled, chatsMs('others'))} ms`;
+  const stalledChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'met');
+  const otherChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'others');
+  const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);
+  return fact`chats that met a stall took ${listed(stalled, stalledChatsMs)} ms, others ${listed(stalled, otherChatsMs)} ms`;
 }
 
 export const cacheUnreachable = {

@@ -4,8 +4,11 @@ import { scanKeys } from '../../describe/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for cache keys that environments or users share by mistake.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// An environment is another AISBF deployment that uses the same Redis, such as staging.
 
+/** Returns the key prefixes in Redis that no environment declares. */
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => Object.keys(map(testCase, 'prefixes')));
 
@@ -72,13 +75,10 @@ export const strayKeys = {
   detect: {
     component: 'redis',
     codes: ['stray-keys'],
-    facts: ({ failures }) => [
-      fact`keys by prefix: ${listed(failures, 'prefixes')}`,
-      fact`${listed(
-        failures.filter((testCase) => flag(testCase, 'isDefault')),
-        'default',
-      )} is the default prefix`,
-    ],
+    facts({ failures }) {
+      const withDefaultPrefix = failures.filter((testCase) => flag(testCase, 'isDefault'));
+      return [fact`keys by prefix: ${listed(failures, 'prefixes')}`, fact`${listed(withDefaultPrefix, 'default')} is the default prefix`];
+    },
     next: (match) => scanKeys(match.view, fact`${strayPrefixes(match)[0]}*` ?? ''),
   },
   values: { count: (match) => counted(strayPrefixes(match)) },

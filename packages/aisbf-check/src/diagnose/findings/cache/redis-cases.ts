@@ -3,6 +3,8 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
 import { patternAt } from '../../facts/failure-patterns.js';
 
+// Predicates that the findings about Redis share.
+
 export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
 
 export const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');

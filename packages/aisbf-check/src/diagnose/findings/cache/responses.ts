@@ -11,7 +11,11 @@ import { cacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
 // Defines the findings for nodes that do not use the shared response cache as declared.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding in special cases. `rivals` are other suspects that would cause the same failures, and the
+// attribution `aliased` says that the run cannot tell them apart.
+// The code `key-nowhere` means that a chat left no entry in Redis, and `key-elsewhere` that its entry is under an unexpected prefix.
 
 const RESPONSE_PREFIX_CHECK =
   "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
@@ -23,17 +27,19 @@ const someNodeWritesCorrectly = (view: RunView): boolean =>
 
 const missedReads = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isCacheRead).filter(isFailedOrBlocked);
 
-/** True if the stray keys lie under the prefix where a node wrote its entry. */
+/** True if the undeclared keys that the test case `strays` found lie under the prefix where the test case `write` found its entry. */
 function areWrittenBy(write: JudgedCase, strays: JudgedCase): boolean {
   const found = text(write, 'foundUnder');
   const isRelated = (prefix: string): boolean => found !== undefined && (prefix.startsWith(found) || found.startsWith(prefix));
   return (flag(write, 'isDefault') && flag(strays, 'isDefault')) || Object.keys(map(strays, 'prefixes')).some(isRelated);
 }
 
-const effectsOfOtherPrefix = (match: Match): readonly JudgedCase[] => [
-  ...match.view.cells.filter((strays) => strays.cell.part === 'strays' && match.failures.some((write) => areWrittenBy(write, strays))),
-  ...missedReads(match),
-];
+/** A node that writes under another prefix also causes undeclared keys in Redis, and cache misses. */
+function effectsOfOtherPrefix(match: Match): readonly JudgedCase[] {
+  const strayKeyCases = match.view.cells.filter((testCase) => testCase.cell.part === 'strays');
+  const causedByWrites = strayKeyCases.filter((strays) => match.failures.some((write) => areWrittenBy(write, strays)));
+  return [...causedByWrites, ...missedReads(match)];
+}
 
 function lifetimeFacts({ failures }: Match): readonly (string | undefined)[] {
   const tooLong = failures.filter(failsWith('ttl-too-long'));

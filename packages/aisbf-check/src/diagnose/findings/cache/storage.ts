@@ -8,9 +8,11 @@ import { runRedisCli } from '../next-commands.js';
 import { isCacheMiss, redisFailsIn } from './redis-cases.js';
 
 // Defines the findings for a shared Redis that refuses writes or loses keys.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding `when` their condition holds. `next` is the command that the user should run next.
 
-/** Keys vanish too, because a full Redis evicts what it can, and a new replica drops its keys. */
+/** Returns the side effects of refused writes. Vanished keys are among them: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
   ...untestedCache(view),

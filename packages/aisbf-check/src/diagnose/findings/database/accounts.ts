@@ -12,7 +12,10 @@ import { runDoctor } from '../next-commands.js';
 import { isNodesAccountRejected, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
 
 // Defines the findings for accounts that MySQL or Redis rejects, or that lack a permission.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding: `when` a condition holds, with a `detect` of their own, or as a last step (`refinesWhen`).
+// The "nodes' account" is the MySQL login that the nodes use. This tool has its own login, in the setting `mysql.url`.
 
 const EVERY_ACCOUNT_CHECK =
   'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
@@ -24,7 +27,7 @@ const isMysqlAccessError = (testCase: JudgedCase): boolean =>
 
 const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCase, 'store-rejected', 'store-tls');
 
-/** Two accounts do not lose their passwords at once, so the server must have changed. */
+/** True if MySQL rejects this tool's login too, and ran no statement. 2 accounts do not break at once, so the server must have changed. */
 const rejectsEveryAccount = (view: RunView): boolean =>
   view.cells.some((testCase) => isLoginRejected(testCase) && dataIs(testCase, 'setting', 'mysql.url')) && !isMysqlServing(view);
 
@@ -39,11 +42,13 @@ function quotedRejections({ view, failures, suspects }: Match): readonly JudgedC
 
 /** True if MySQL says that it requires TLS, or if it accepted the account only when this run retried with TLS. */
 function demandsTls(view: RunView, testCase: JudgedCase): boolean {
+  // For a MySQL error, `basis.status` holds the server's error number.
   const hasErrorNumber = testCase.basis?.status !== undefined;
   const isAcceptedOverTls = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber && view.ctx.cluster.mysql?.tls === undefined;
   return isAcceptedOverTls || storeSaid(testCase, /insecure transport/);
 }
 
+/** The parts of a detection that several variants about the nodes' account share. */
 const rejectedNodesAccount: Explanation = {
   suspects: () => [nodesAccountSuspect],
   explains: ({ view }) => effectsOfFailedLookUps(view),

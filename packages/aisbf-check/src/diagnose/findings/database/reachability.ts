@@ -23,7 +23,9 @@ import { balancedChats, balancedReads, cacheReads } from '../effects.js';
 import { runDoctor } from '../next-commands.js';
 
 // Defines the findings for a MySQL server that the nodes or this machine cannot reach.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding `when` a condition holds, or as a last step (`refinesWhen`). "Here" is the machine of this tool.
 
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
@@ -39,6 +41,7 @@ function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonl
   ];
 }
 
+/** Returns a condition: some failure has an error message of MySQL that matches the pattern. */
 const serverSaid =
   (pattern: RegExp) =>
   ({ failures }: Match): boolean =>
@@ -50,7 +53,7 @@ const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
 
 const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'identities') && testCase.cell.part === 'wrong-token';
 
-/** True if the node was sent both kinds of token, and served none of these requests. */
+/** True if the node was sent both user tokens and made-up tokens, and served none of these requests. */
 const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
   [userTokenProbes(view, cases), cases.filter(isMadeUpTokenProbe)].every((probes) => probes.length > 0 && probes.every(failsOrHangs));
 
@@ -88,7 +91,7 @@ export const databaseUnreachable = {
   firstCheck: "Check whether MySQL runs and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'mysql',
-    // A failed statement is a refusal of the server here: Galera without its cluster, or a proxy without servers.
+    // A failed statement counts too: a Galera server that lost its cluster, or a proxy without servers, connects but refuses statements.
     where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
     explains: effectsOfUnreachableDatabase,
     facts: ({ view, failures }) => [
@@ -227,6 +230,7 @@ export const noNodeReachesDatabase = {
   values: { node: ({ nodes }) => nodes[0] },
   variants: {
     'account-unknown': {
+      // Without the nodes' account, the run cannot tell an unreachable server from a rejected login, so the account is a second suspect.
       when: ({ view }) => !declaresNodesAccount(view),
       attribution: 'aliased',
       rivals: () => [[nodesAccountSuspect]],

@@ -23,21 +23,24 @@ import { areAllFailures, someFailureHas, someFailureIs } from '../match-queries.
 import { runMysql } from '../next-commands.js';
 
 // Defines the findings for a MySQL server that is slow, locked, read-only or out of connections.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding, either `when` a condition holds or with a `detect` of their own.
 
 const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
 
+/** True if the test case checks that one node uses the shared database. */
 const isNodeDatabaseProof = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
 
 const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseState(testCase) && flag(testCase, 'readOnly');
 
-/** Errors 1226 and 1203 are about the limits of one account. The server's counter shows whether it refused others too. */
+/** True if only one account hit its own limit (errors 1226 and 1203), and the server's counter shows no refused connections. */
 const isLimitOfAccount = ({ failures }: Match): boolean =>
   failures.every((testCase) => storeSaid(testCase, /has exceeded the|'max_user_connections'/) && count(testCase, 'refused') === 0);
 
 const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => fact`MySQL said: ${listed(failures, 'message')}`;
 
-/** The sentence names nodes, so it needs at least one late request whose node is known. */
+/** Returns a line of evidence about late database lookups. The line names nodes, so it reports none unless a late request has a known node. */
 function lateLookUpsFact(view: RunView): string {
   const late = failedLookUps(view).filter(isLate);
   return failedLookUpsFact(view, late.some(hasNode) ? late : []);
@@ -92,6 +95,7 @@ export const databaseConnectionLimit = {
       title: 'The MySQL account in {setting} has reached its own limit',
       firstCheck: 'Run `SHOW CREATE USER` for that account, and compare the quoted limit with the connections that its clients open.',
     },
+    // Only this tool's own account is at its limit, and the nodes are not affected.
     'account-of-this-run': {
       when: (match) =>
         isLimitOfAccount(match) && !someFailureHas('setting', 'mysql.nodesAccount')(match) && failedLookUps(match.view).length === 0,
@@ -170,7 +174,7 @@ export const databaseReadOnly = {
   },
   variants: {
     replica: {
-      // A usage row that arrives in a read-only server must have been replicated.
+      // The test that sends a chat (`spends`) found its usage row. A row that arrives in a read-only server must have been replicated.
       when: ({ view }) => casesOf(view, 'shared-database').some((testCase) => dataIs(testCase, 'rung', 'spends') && passed(testCase)),
       suspects: ({ failures }) => [settingSuspect(listed(failures, 'setting') ?? '')],
       facts: ({ view, failures }) => [
@@ -184,7 +188,8 @@ export const databaseReadOnly = {
       firstCheck: 'Write the address of the primary, to which the nodes write, into {suspect}.',
     },
     'by-its-variables': {
-      // The nodes cannot write either, or they write to another server that this one follows with a delay.
+      // The server's variables say that it is read-only, and no usage row arrives. Either the nodes cannot write, or `mysql.url` names a
+      // lagging replica, which is therefore a second suspect (rival).
       detect: {
         component: 'mysql',
         codes: ['usage-not-written'],

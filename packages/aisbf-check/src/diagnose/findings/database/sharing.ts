@@ -13,8 +13,12 @@ import { runMysql } from '../next-commands.js';
 import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
 
 // Defines the findings for nodes that do not use the shared MySQL database.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `variants` override parts of a finding in special cases. `rivals` are other suspects that would cause the same failures, and the
+// attributions `aliased` and `ambiguous` say that the run cannot tell them apart.
 
+/** The command that shows which server and schema a connection reaches. The second argument says which credentials to use. */
 const identifyServer = runMysql(
   'SELECT @@hostname, @@port, @@read_only, DATABASE()',
   "mysql.url, then with those of the node's aisbf.json",
@@ -22,16 +26,17 @@ const identifyServer = runMysql(
 
 const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
 
+/** True if the node knows tokens that existed before the run, as a node on a copy of the database does. */
 const knowsOldTokens = (testCase: JudgedCase): boolean => flag(testCase, 'knowsDeclaredToken');
 
 const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && refusedUser(view, testCase);
 
-const rejectedTokensFact = ({ view, cases }: Match): string | undefined =>
-  fact`${counted(
-    cases.filter((testCase) => isRejectedUserToken(view, testCase)),
-    'user token',
-  )} rejected as unknown there`;
+function rejectedTokensFact({ view, cases }: Match): string | undefined {
+  const rejected = cases.filter((testCase) => isRejectedUserToken(view, testCase));
+  return fact`${counted(rejected, 'user token')} rejected as unknown there`;
+}
 
+/** Returns the evidence that nodes miss rows of the declared database. A canary row is a temporary row that this run inserted. */
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
   return [
@@ -49,6 +54,7 @@ const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
   ...balancedReads(match),
 ];
 
+/** True if the only evidence is that no node knows any user's token. */
 const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => everyUserUnknown(view).has(testCase));
 
 export const nodeOnAnotherDatabase = {

@@ -10,11 +10,14 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads } from '../effects.js';
 
 // Defines the findings for nodes that serve outdated data after a change in the database.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
+// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `comparable` says which nodes count when deciding whether every node is affected.
 
 const isRevocation = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'revocation') && dataIs(testCase, 'change', 'switched-off', 'deleted');
 
+/** Returns a line of evidence that a node did not show a change to a token or a rotation (a group of providers) in time. */
 const lateChange = (testCase: JudgedCase, subject: 'token' | 'rotation'): string | undefined =>
   fact`${testCase.cell.node} did not show within ${inSeconds(testCase, 'withinMs')} s that a ${subject} was ${text(testCase, 'change')?.replaceAll('-', ' ')}`;
 
@@ -41,7 +44,7 @@ const isUnknownUserRoute = (testCase: JudgedCase): boolean =>
 
 function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
   if (isOfCheck(testCase, 'same-user-config')) return failedWith(testCase, 'not-as-declared', 'differs', 'differs-no-majority');
-  // All nodes have one database, so a node that lacks a route of a user has not read it since the change.
+  // All nodes share one database. If one node knows a user's route and another does not, the latter has outdated configuration.
   return isUnknownUserRoute(testCase) && isChat(testCase) && passesOnSomeNode(view, testCase);
 }
 
