@@ -1,6 +1,9 @@
 /**
  * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is far
  * below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
+ *
+ * `reads(n)` stands for n plain requests and `chats(n)` for n chats. Costs with the same label (the second argument) are counted once.
+ * A test case's `part` says which of its check's tests it is.
  */
 
 import { SPECS_CHECK } from '../model/spec.js';
@@ -32,6 +35,7 @@ const WATCHED_SHARE = 2 / 3;
 
 const noRequests: Estimate = () => [];
 
+/** Applies an estimate only if the run may send chats, which cost money. */
 const ifSpending =
   (estimate: Estimate): Estimate =>
   (testCase, ctx) =>
@@ -39,6 +43,7 @@ const ifSpending =
 
 const mayWrite = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
 
+/** Estimates this many requests, but only if the run may change the cluster's data. */
 const ifChanging =
   (requests: number): Estimate =>
   (_testCase, ctx) =>
@@ -49,7 +54,7 @@ const tokenProbes = (node: string | undefined, ctx: CheckContext): CostPart =>
 const connections = (node: string, ctx: CheckContext): CostPart => reads(connectionRequests(ctx, node).length, `connections ${node}`);
 const throughBalancer = (ctx: CheckContext): CostPart => reads(balancerRoots(ctx).length, 'balancer roots');
 
-/** The root page and the version are not counted, because the detection of the release has requested them. */
+/** Estimates a test case that reads one listing. The root page and the version are free, because detecting the release has requested them. */
 const listing: Estimate = ({ node, part = '' }, ctx) => {
   const isOpen = part === 'models' || part === 'models-v1';
   if (part === 'root' || part === 'version' || (!isOpen && globalIdentities(ctx.cluster).length === 0)) return [];
@@ -67,12 +72,16 @@ const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
   ];
 };
 
-/** `auth-matrix` sends every request of `identities` too. They are counted twice, which is about 3% of a run. */
-const identities: Estimate = ({ node, part }) => (node === undefined || part === 'no-token' || part === 'environment' ? [] : [reads(1)]);
+/** The check `auth-matrix` sends every request of the check `identities` too. They are counted twice, which is about 3% of a run. */
+const identities: Estimate = ({ node, part }) => {
+  const isFree = node === undefined || part === 'no-token' || part === 'environment';
+  return isFree ? [] : [reads(1)];
+};
 
 const routeChat: Estimate = (testCase, ctx) => {
   const { node, route } = testCase;
   const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
+  // Before a rotation or an autoselect is called, direct control chats test its providers.
   const needsControls = node !== undefined && model !== undefined && harmKind(model) !== 'direct';
   return [usualRouteChat(testCase), ...(needsControls ? usualControls(ctx, node) : [])];
 };
@@ -90,6 +99,7 @@ const specs: Estimate = (testCase, ctx) => {
   return test === undefined ? [] : usualCostParts(test);
 };
 
+/** The estimate of each built-in check, by its id. */
 const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-health': nodeHealth,
   'node-models': listing,
@@ -130,6 +140,6 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   [SPECS_CHECK]: specs,
 };
 
-/** Returns undefined for a check that sends about its upper bound, and for a user's own check, of which only the bound is known. */
+/** Returns the usual cost of a test case. Undefined if its check sends about its upper bound, or is a user's own check with only a bound. */
 export const usualCostOf = (testCase: TestCase, ctx: CheckContext): readonly CostPart[] | undefined =>
   Object.hasOwn(ESTIMATES, testCase.check) ? ESTIMATES[testCase.check]?.(testCase, ctx) : undefined;

@@ -10,8 +10,11 @@ import { meaningOf } from './chat-targets.js';
 import { controlsFor } from './controls.js';
 import type { Members } from './members.js';
 
-/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (docs/internals/aisbf D4). */
+// Finds out why AISBF has disabled a provider. Each `yield*` sends probes (requests to the cluster) and waits for their responses.
+
+/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (section D4 of docs/internals/aisbf). */
 export interface DisabledProvider {
+  /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
   /** The evidence from MySQL and Redis, as sentences for the report. */
   readonly facts: readonly string[];
@@ -61,26 +64,30 @@ export function whyDisabled(
   if (!Number.isNaN(until.getTime()))
     return { by: 'usage-limit', facts: [`MySQL: provider_disabled_state disables ${provider} until ${until.toISOString()}`] };
   if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [] };
-  const key = responseTo(cooldown);
-  const ttl = key?.kind === 'redis' ? (key.ttl ?? 0) : 0;
+  const cooldownResponse = responseTo(cooldown);
+  const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
   if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
   return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [] };
 }
 
+/** Whether a node's response to a chat reports that the provider is disabled. */
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';
 
 /** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
 export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
   const { provider } = chat.factors;
+  // `meaningOf` waits for the response to the chat and classifies it, for example as `in-cooldown`.
   const meaning = yield* meaningOf(chat);
   if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;
-  const read = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));
-  return whyDisabled(ctx, chat, meaning, new Map(read.map((one) => [one.question.key, one])));
+  const observations = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));
+  const observationsByKey = new Map(observations.map((observation) => [observation.question.key, observation]));
+  return whyDisabled(ctx, chat, meaning, observationsByKey);
 }
 
 /**
- * Sends a direct control chat to each member of a route, and returns the providers that the route can reach. A node skips members that are
- * disabled manually or do not exist, so a chat cannot harm them. A provider in cooldown still counts, as its cooldown may end at any moment.
+ * Sends a control chat (a direct chat that shows whether a provider works) to each member of a route, and returns the providers that the
+ * route can reach. A node skips members that are disabled manually or do not exist, so those are left out. A provider in cooldown still
+ * counts, because its cooldown may end at any moment.
  */
 export function* reachableProviders(ctx: CheckContext, to: Destination, { members, providers }: Members): Judging<readonly string[]> {
   const controls = yield* controlsFor(ctx, to, members);
@@ -89,8 +96,8 @@ export function* reachableProviders(ctx: CheckContext, to: Destination, { member
   const skipped = new Set<string | undefined>();
   for (const control of controls) {
     // A user may get "not found" for a provider that only administrators can call directly.
-    const seesAll = identityOf(ctx.cluster, control.factors.identity ?? '')?.kind === 'global';
-    const isMissing = seesAll && (yield* meaningOf(control))?.code === 'provider-unknown';
+    const seesAllProviders = identityOf(ctx.cluster, control.factors.identity ?? '')?.kind === 'global';
+    const isMissing = seesAllProviders && (yield* meaningOf(control))?.code === 'provider-unknown';
     if (isMissing || (yield* lookUpDisabled(ctx, control))?.by === 'hand') skipped.add(control.factors.provider);
   }
   return providers.filter((provider) => !skipped.has(provider));

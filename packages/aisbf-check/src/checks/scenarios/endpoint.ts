@@ -9,6 +9,8 @@ import { needMissing, undeclared, worst } from '../core/results.js';
 import { byName, shared } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest, tokenProbe, toNode } from '../probes/http.js';
 
+// Reads AISBF's JSON endpoints with suitable credentials. A global identity is a token from the nodes' configuration, not a user's token.
+
 /** A value that was read from the cluster, with the keys of the probes that it came from. */
 export interface Reading<T> {
   readonly value: T;
@@ -23,20 +25,22 @@ export function* bodyOf(ctx: CheckContext, request: HttpRequest, endpoint?: Endp
   return { value: yield* jsonOf(ctx, request, schemaOf(ctx, endpoint)), evidence: [request.key] };
 }
 
-/** Builds a token probe on one node for each global identity. */
+/** Builds a token probe (a request that shows whether a token is accepted) on one node for each global identity. */
 export const globalProbes = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   globalIdentities(ctx.cluster).map((identity) => tokenProbe(ctx, toNode(node), asIdentity(identity.id)));
 
-/** Sends those probes and returns the outcome of each. */
-const globalReadings = shared(
+/** Sends the {@link globalProbes} to a node, once per run, and returns the outcome of each. */
+const tryGlobalTokens = shared(
   byName,
   (ctx, node: string): Judging<readonly Attempt<unknown>[]> =>
     together(globalProbes(ctx, node).map((request) => attempt(jsonOf(ctx, request, schemaOf(ctx, ctx.contract.tokenProbe))))),
 );
 
 /** Returns the worst result among the attempts that ended early, or undefined if none did. */
-export const worstOf = (attempts: readonly Attempt<unknown>[]): ProbeResult | undefined =>
-  worst(attempts.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : [])));
+export function worstOf(attempts: readonly Attempt<unknown>[]): ProbeResult | undefined {
+  const endedEarly = attempts.filter((outcome) => outcome.kind === 'ended');
+  return worst(endedEarly.map(({ verdict: result }) => result));
+}
 
 /**
  * Returns the first declared global identity that this node accepts. If it accepts none, the test case ends: as a failure if the node does
@@ -45,15 +49,17 @@ export const worstOf = (attempts: readonly Attempt<unknown>[]): ProbeResult | un
 export const acceptedGlobal = shared(byName, function* (ctx, node: string): Judging<Reading<string>> {
   const globals = globalIdentities(ctx.cluster);
   if (globals.length === 0) end(undeclared('global', 'no global identity is declared'));
-  const attempts = yield* globalReadings(ctx, node);
+  const attempts = yield* tryGlobalTokens(ctx, node);
   const acceptedIndex = attempts.findIndex(({ kind }) => kind === 'value');
   const identity = globals[acceptedIndex];
-  if (identity !== undefined)
-    return { value: identity.id, evidence: globalProbes(ctx, node).flatMap(({ key }, index) => (index === acceptedIndex ? [key] : [])) };
+  if (identity !== undefined) {
+    const acceptedProbes = globalProbes(ctx, node).filter((_, index) => index === acceptedIndex);
+    return { value: identity.id, evidence: acceptedProbes.map(({ key }) => key) };
+  }
   const result = worstOf(attempts);
   if (result !== undefined && result.code !== 'refused') end(result);
   const others = probedNodes(ctx.cluster).filter(({ id }) => id !== node);
-  const elsewhere = yield* together(others.map(({ id }) => globalReadings(ctx, id)));
+  const elsewhere = yield* together(others.map(({ id }) => tryGlobalTokens(ctx, id)));
   if (result !== undefined && elsewhere.flat().some(({ kind }) => kind === 'value')) end(result);
   return end(needMissing('a global identity that is accepted', 'no node accepts a declared global identity', result?.evidence ?? []));
 });

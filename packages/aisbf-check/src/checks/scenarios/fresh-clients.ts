@@ -12,14 +12,18 @@ import { balancerChats } from './closed-root.js';
 import { sendRoots } from './root-request.js';
 import { type BalancedRequest, originsOf, rootTraffic } from './root-traffic.js';
 
+// A sticky balancer sends one client to one node. To reach the other nodes, the requests in this file pose as many different clients.
+
 /** Derives an unused address from the range for benchmarks (198.18.0.0/15, RFC 2544). Similar names get different subnets. */
-function addressOf(name: string): string {
-  const [network = 0, third = 0, host = 0] = Buffer.from(digest(name), 'hex');
-  return `198.${18 + (network % 2)}.${third}.${1 + (host % 254)}`;
+function fakeClientAddress(name: string): string {
+  const [network = 0, subnet = 0, host = 0] = Buffer.from(digest(name), 'hex');
+  return `198.${18 + (network % 2)}.${subnet}.${1 + (host % 254)}`;
 }
 
 /** With fewer requests, a token would often reach only one node by chance. */
 const MIN_REQUESTS_PER_TOKEN = 4;
+/** The number of hex digits in the query value that makes each client's URL unique. */
+const QUERY_DIGEST_LENGTH = 12;
 
 /**
  * Builds `GET /` requests through the balancer that each look like a different client: the query, the forwarded address and, if possible,
@@ -31,36 +35,48 @@ export const freshClientRoots = oncePer((ctx: CheckContext): readonly HttpReques
   return Array.from({ length }, (_, nth): HttpRequest => {
     const name = `client-${nth + 1}`;
     const caller = callers[Math.floor((nth * callers.length) / length)];
-    const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([ctx.seed, name], 12)}`;
-    // The key is that of a request with a made-up token, because stored records have their responses under that key.
+    const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([ctx.seed, name], QUERY_DIGEST_LENGTH)}`;
+    // Stored records identify this request by a key that was built with a made-up token. So build that key first, then swap the token.
     const keyedRequest = getRequest(ctx, { to: { kind: 'balancer' }, bearer: { kind: 'ephemeral', name }, path, fresh: true, nth: name });
-    return fromClientAddress({ ...keyedRequest, bearer: caller === undefined ? asNobody : asIdentity(caller.id) }, addressOf(name), nth);
+    return fromClientAddress(
+      { ...keyedRequest, bearer: caller === undefined ? asNobody : asIdentity(caller.id) },
+      fakeClientAddress(name),
+      nth,
+    );
   });
 });
 
-/** Whether all requests with the same token reached the same node. A few tokens then need not reach every node. */
-export const isAffinityByToken = (requests: readonly BalancedRequest[]): boolean =>
-  Object.values(groupBy(requests, ({ request: { bearer } }) => (bearer.kind === 'identity' ? bearer.id : ''))).every(
-    (ofToken) => new Set(ofToken.flatMap(({ served }) => served?.node ?? [])).size <= 1,
-  );
+/** Whether all requests with the same token reached the same node. If so, the few declared tokens may never reach some nodes. */
+export function isAffinityByToken(requests: readonly BalancedRequest[]): boolean {
+  const requestsByToken = groupBy(requests, ({ request: { bearer } }) => (bearer.kind === 'identity' ? bearer.id : ''));
+  return Object.values(requestsByToken).every((tokenRequests) => {
+    const servingNodes = new Set(tokenRequests.flatMap(({ served }) => served?.node ?? []));
+    return servingNodes.size <= 1;
+  });
+}
 
+/** Makes a request look as if it came from `address`. `fromAddress` selects one of this machine's source addresses, by number. */
 const fromClientAddress = (request: HttpRequest, address: string, nth: number): HttpRequest => ({
   ...request,
   headers: { 'x-forwarded-for': address, 'x-real-ip': address },
   fromAddress: nth + 1,
 });
 
-/** Builds empty chats for a balancer whose root is closed. All use a valid token, so that they do not count as guesses. */
+/**
+ * Builds empty chats for a balancer that does not expose `GET /`. All use a valid token, so that they do not count as guesses.
+ * The `inTurn` flag is dropped, because these chats need not be sent one after the other.
+ */
 const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
   balancerChats(ctx)
     .slice(0, requestsToReachAllNodes(probedNodes(ctx.cluster).length))
     .map(({ inTurn: _, ...request }, nth) => ({
-      ...fromClientAddress(request, addressOf(`client-${nth + 1}`), nth),
+      ...fromClientAddress(request, fakeClientAddress(`client-${nth + 1}`), nth),
       key: `${request.key} from another address`,
     }));
 
 /** Finds out which nodes other clients reach through a sticky balancer. It is used only if a node got no request from this client. */
 export const freshClients = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {
     const traffic = yield* rootTraffic(ctx, undefined);

@@ -5,11 +5,11 @@ import type { ModelRef } from '../../contracts/contract.js';
 export interface Chat {
   readonly identity: Identity;
   readonly model: ModelRef;
-  /** The route's `expect.prompt`, which replaces the default prompt. */
+  /** The prompt that the route declares in the cluster file (`expect.prompt`). It replaces the default prompt. */
   readonly routePrompt?: string;
   readonly stream?: true;
-  /** The release may drop the end of this stream, so a missing end is not a failure. */
+  /** The AISBF release under test is known to drop the end of this stream, so a missing end is not a failure. */
   readonly mayEndEarly?: true;
-  /** Repeats the chat once if its response exceeds the latency limit of its routes. */
+  /** If set, the chat is repeated once when its response is slower than the latency limit that the cluster file declares. */
   readonly lookTwice?: true;
 }

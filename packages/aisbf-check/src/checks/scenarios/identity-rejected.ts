@@ -6,8 +6,8 @@ import { answered } from '../core/responses.js';
 import { asIdentity, emptyChat, tokenProbe } from '../probes/http.js';
 
 /**
- * Whether a node rejects an identity before it calls any provider: because of its token, or with a 5xx when the user's tier is broken.
- * The probe is an empty chat or a token probe, so it costs no completion.
+ * Whether a node rejects an identity before it calls any provider. A node does so if it does not accept the token, or with a 5xx if the
+ * user's account tier is broken. The request is an empty chat for a user and a token check otherwise, so it costs no completion.
  */
 export function* isIdentityRejected(ctx: CheckContext, to: Destination, identity: Identity): Judging<boolean> {
   if (to.kind !== 'node') return false;
@@ -17,6 +17,7 @@ export function* isIdentityRejected(ctx: CheckContext, to: Destination, identity
   const authProbe = isUser ? emptyChat(to, bearer, ctx.contract.chatPath(identity.username)) : tokenProbe(ctx, to, bearer);
   const response = yield* attempt(answered(authProbe));
   if (response.kind === 'ended') return false;
-  const { http, reading } = response.value;
-  return (isUser && http.status >= 500) || reading.refusal !== undefined;
+  const { http, reading: interpretation } = response.value;
+  const isTokenRefused = interpretation.refusal !== undefined;
+  return (isUser && http.status >= 500) || isTokenRefused;
 }

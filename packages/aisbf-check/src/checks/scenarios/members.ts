@@ -9,6 +9,9 @@ import { needMissing } from '../core/results.js';
 import { directProvidersOf } from '../probes/chat.js';
 import { endpointOf } from './endpoint.js';
 
+// Finds the providers behind a model name. A rotation spreads chats over its members (pairs of provider and model). An autoselect first
+// calls a selection model, its "selector", which chooses one of several rotations.
+
 /** The providers that a chat may reach, including the one that an autoselect calls to choose a model. */
 export interface Members {
   readonly members: readonly Member[];
@@ -35,20 +38,29 @@ const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
     return model?.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [];
   });
 
+/** Returns the members of the autoselect `id`: those of its rotations, and its selector. */
 function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<Members> {
   const autoselects = yield* endpointOf(ctx, to, 'autoselects');
   const rotations = ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value);
   const autoselect = ctx.contract.autoselectsOf(autoselects.value).get(id);
   if (autoselect === undefined) return withProviders([]);
-  const selectors = autoselect.selector !== undefined ? [autoselect.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
+  const selectorsOf = (): readonly Member[] => {
+    if (autoselect.selector !== undefined) return [autoselect.selector];
+    // A neighbour is a node of another environment, to which the routes of the cluster file do not apply.
+    return to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
+  };
+  const selectors = selectorsOf();
   const choices = autoselect.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
+  // A route of an autoselect is a rotation's id, or a model name that refers to a provider or a rotation.
   const providersOf = (route: string): readonly string[] => {
     const model = ctx.contract.parseModel(route);
     if (!rotations.has(route) && model?.kind === 'provider') return [model.id];
-    return withProviders(rotations.get(route) ?? rotations.get(model?.id ?? '') ?? []).providers;
+    const rotationMembers = rotations.get(route) ?? rotations.get(model?.id ?? '');
+    return withProviders(rotationMembers ?? []).providers;
   };
   const routes = [...autoselect.rotations, fallbackOf(autoselects.value, id) ?? ''];
-  const listed = [...routes.flatMap(providersOf), ...(autoselect.selector === undefined ? [] : [autoselect.selector.provider])];
+  const listedSelectors = autoselect.selector === undefined ? [] : [autoselect.selector.provider];
+  const listed = [...routes.flatMap(providersOf), ...listedSelectors];
   return { ...withProviders([...choices, ...selectors]), responders: withProviders(choices).providers, listed };
 }
 
@@ -60,8 +72,10 @@ export function* membersOf(ctx: CheckContext, to: Destination, model: ModelRef, 
   const direct = directProvidersOf(model, identity);
   if (direct !== undefined)
     return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
-  if (model.kind === 'rotation')
-    return withProviders(ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value).get(model.id) ?? []);
+  if (model.kind === 'rotation') {
+    const listing = yield* endpointOf(ctx, to, 'rotations');
+    return withProviders(ctx.contract.rotationsOf(listing.value).get(model.id) ?? []);
+  }
   if (model.kind === 'autoselect') return yield* autoselectMembers(ctx, to, model.id);
   const reason = `which providers ${model.kind} ${model.id} reaches is not listed anywhere`;
   return end(needMissing('the members of a user rotation', reason));

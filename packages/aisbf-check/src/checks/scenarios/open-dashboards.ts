@@ -8,19 +8,22 @@ import { shared } from '../core/shared.js';
 import { loginRequest } from '../probes/dashboard.js';
 import type { Reading } from './endpoint.js';
 
-/** Logs in to the dashboard of every node, and returns the nodes that accept the account. */
+/**
+ * Logs in to the dashboard of every node, once per run and account. Returns the ids of the nodes that accept the account (`value`) and the
+ * keys of the login requests (`evidence`).
+ */
 export const openDashboards = shared(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Reading<readonly string[]>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const requests = nodes.map((node) => loginRequest(ctx, node, account));
     const responses = yield* together(requests.map((request) => attempt(answered(request))));
-    const value = nodes.filter((_, index) => {
+    const acceptingNodes = nodes.filter((_, index) => {
       const response = responses[index];
       if (response?.kind !== 'value') return false;
       const { view, http } = response.value;
       return loginMeaning(view, http.headers['location']) === 'logged-in';
     });
-    return { value, evidence: requests.map(({ key }) => key) };
+    return { value: acceptingNodes, evidence: requests.map(({ key }) => key) };
   },
 );

@@ -8,7 +8,7 @@ const NOT_PRODUCTION = /(?:\b(?:pre|non|not) |pre|non|not|\bre)(?:prod|prd|live)
 
 /** Whether the name of an environment suggests production. In doubt it does: `prod-copy` and `live-test` count. */
 export function isProductionName(environment: string): boolean {
-  // A name is read both as it is and split at its capitals, so that `pRoD` and `euLive` both count.
+  // `words` splits at capitals. The lower-cased spelling keeps `pRoD` in one piece, and the original one splits `euLive` into `eu live`.
   const spellings = [environment.toLowerCase(), environment].map((name) => words(name).join(' ').toLowerCase());
   return spellings.some((name) => PRODUCTION.test(name.replace(NOT_PRODUCTION, '')));
 }

@@ -1,5 +1,6 @@
-// A released node serves all requests in one event loop, so a cheap request waits while the node hashes a password or builds a listing for
-// this run. Such a delay says nothing about the node, and confirming it would cost a healthy cluster 5 s and hundreds of requests.
+// Filters out slow responses that this run caused itself. An AISBF node serves all requests in one event loop, so a cheap request waits
+// while the node hashes a password or builds a listing for this run. Such a delay says nothing about the node, and confirming it would cost
+// a healthy cluster 5 s and hundreds of requests. An exchange is a request with its response. Control nodes are the nodes used for comparison.
 
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
@@ -13,7 +14,7 @@ const MAX_FACTOR_OVER_CONTROLS = 2;
 
 const overlap = (first: Span, second: Span): boolean => first.fromMs < second.toMs && second.fromMs < first.toMs;
 
-/** Returns what makes two requests the same request, apart from their destination. */
+/** Returns a key that is equal for requests with the same method, path and identity, whatever their destination. */
 export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
   `${method} ${path.split('?')[0]} ${factors.identity}`;
 
@@ -24,13 +25,14 @@ export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[])
   return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlap(login, exchange)) ?? false;
 }
 
-/** Returns a function that gives the longest time which a control node took for a request, at the same moment if possible. */
+/** Returns a function that looks up how long a control node took, at most, for the same kind of request. Concurrent requests are preferred. */
 function durationsOn(control: readonly Exchange[]): (exchange: Exchange) => number {
   const byKind = groupBy(control, requestKindOf);
   return (exchange) => {
     const same = byKind[requestKindOf(exchange)] ?? [];
     const concurrent = same.filter((other) => isMeanwhile(exchange, other));
-    return Math.max(0, ...(concurrent.length > 0 ? concurrent : same).map(({ tookMs }) => tookMs));
+    const comparable = concurrent.length > 0 ? concurrent : same;
+    return Math.max(0, ...comparable.map(({ tookMs }) => tookMs));
   };
 }
 
@@ -54,5 +56,9 @@ export function withoutQueuedRequests(
     const inFlight = reads.filter((read) => overlap(read, slow));
     return controlDurations.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
   };
-  return exchanges.filter((exchange) => exchange.tookMs < PAUSE_MS || exchange.request.chat !== undefined || !wasQueued(exchange));
+  return exchanges.filter((exchange) => {
+    const isFast = exchange.tookMs < PAUSE_MS;
+    const isChat = exchange.request.chat !== undefined;
+    return isFast || isChat || !wasQueued(exchange);
+  });
 }

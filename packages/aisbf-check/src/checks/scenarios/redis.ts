@@ -6,7 +6,9 @@ import { withoutResponse } from '../core/without-response.js';
 /** Sends a command to Redis and returns its response. Ends the test case if Redis does not respond. */
 export function* queryRedis(request: RedisRequest): Judging<RedisResponse> {
   const { outcome } = yield* observe(request);
-  const noResponse = withoutResponse(request, outcome);
-  if (noResponse !== undefined) end(noResponse);
-  return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer : { kind: 'redis' };
+  const noResponseResult = withoutResponse(request, outcome);
+  if (noResponseResult !== undefined) end(noResponseResult);
+  if (outcome.kind === 'answered' && outcome.answer.kind === 'redis') return outcome.answer;
+  // A response of any other kind counts as an empty one.
+  return { kind: 'redis' };
 }

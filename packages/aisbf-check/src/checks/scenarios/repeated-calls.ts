@@ -13,11 +13,13 @@ import { mayRepeat } from './repeated-reads.js';
 
 /** A provider that fails 1 call in 5 passes 16 calls in only 3% of runs. */
 const MAX_CALLS = 16;
+/** The pause before each repeated call. */
 const CALL_INTERVAL_MS = 200;
 
 /** Returns the maximum number of completions that {@link repeatCalls} spends. */
 export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeat(ctx) ? MAX_CALLS : 0);
 
+/** Returns the node that a call passed through. An `Exchange` is a request with its response, and `reading` interprets that response. */
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
@@ -26,7 +28,8 @@ const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 
 function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
   const messages = messagesOf(`aisbf-check ${seed} control ${nth}: please answer with the one word ok.`);
   const parts = { to, bearer, method, path, body: { ...(isPlainObject(body) ? body : {}), messages } };
-  const harm = { kind: 'direct', providers: chat?.providers, variant: `control ${nth}` } as const;
+  // The runner decides from this description whether the chat is safe to send.
+  const description = { kind: 'direct', providers: chat?.providers, variant: `control ${nth}` } as const;
   return {
     kind: 'http',
     key: requestKey(parts),
@@ -34,7 +37,7 @@ function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, 
     isOptional: true,
     factors,
     ...parts,
-    chat: harm,
+    chat: description,
     pauseMs: CALL_INTERVAL_MS,
   };
 }
@@ -56,13 +59,20 @@ export function* repeatCalls(ctx: CheckContext, observations: readonly Observati
     (call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined,
   );
   const completedByNode = Object.values(groupBy(completed, (call) => nodeOf(call) ?? ''));
-  let templates = completedByNode.flatMap(([call]) => (call && nodeOf(call) !== failingNode ? call : []));
+  // One completed call of each other node serves as the template for the repetitions through that node.
+  let templates = completedByNode.flatMap((calls) => calls.slice(0, 1)).filter((call) => nodeOf(call) !== failingNode);
   let hasFailed = false;
   for (let nth = 0; nth < MAX_CALLS; nth += 1) {
     const template = templates[nth % templates.length];
-    const [sent] = template === undefined ? [] : httpExchanges(yield* observeAll([repeatedChat(ctx, template.request, nth)]));
-    if (sent?.http === undefined || (isCompleted(sent) ? hasFailed : !isProvidersFailure(sent))) return;
-    if (isCompleted(sent)) continue;
+    if (template === undefined) return;
+    const [sent] = httpExchanges(yield* observeAll([repeatedChat(ctx, template.request, nth)]));
+    if (sent?.http === undefined) return;
+    if (isCompleted(sent)) {
+      if (hasFailed) return;
+      continue;
+    }
+    if (!isProvidersFailure(sent)) return;
+    // This node has now had its one failed call, so it gets no more.
     hasFailed = true;
     templates = templates.filter((call) => call !== template);
   }

@@ -17,9 +17,10 @@ import { factorsOf } from '../probes/http.js';
 import { requestKindOf } from './queued-requests.js';
 
 // A run sends its requests in bursts, so a failure or delay may depend on the time, the load or the kind of request. Repeating one read at
-// a steady pace separates these causes.
+// a steady pace separates these causes. A component is a node or the balancer, and an exchange is a request with its response.
 
 const READ_INTERVAL_MS = 200;
+/** How often a read is repeated at most: after failures, and after a delay. */
 const FAILURE_ROUNDS = 30;
 const DELAY_ROUNDS = 60;
 /** Repeating stops after this many rounds (about 4 s) without a slow response. */
@@ -27,7 +28,13 @@ const MAX_QUIET_ROUNDS = 18;
 /** Reads with longer responses or slower failures are not repeated, because that would load the cluster. */
 const MAX_BYTES = 64_000;
 const QUICK_FAILURE_MS = 2000;
-const [MIN_IDLE_MS, MAX_IDLE_MS] = [500, 10_000];
+/** The shortest gap between requests that counts as an idle period, and the longest pause with which one is reproduced. */
+const MIN_IDLE_MS = 500;
+const MAX_IDLE_MS = 10_000;
+/** A response of more than this size may hold up other requests. */
+const LONG_RESPONSE_BYTES = 4 * MAX_BYTES;
+/** A read is slow if it takes this many times as long as on other components. */
+const SLOWDOWN_FACTOR = 2;
 
 /** Whether reads may be repeated. A read-only run is meant to be quick, so it repeats nothing. */
 export const mayRepeat = (ctx: CheckContext): boolean => allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
@@ -35,25 +42,28 @@ export const mayRepeat = (ctx: CheckContext): boolean => allowed(ctx, 'spends') 
 /** Returns the maximum number of repeated reads for one component that is compared with `others` other components. */
 export const maxRepeatedReads = (ctx: CheckContext, others: number): number => (mayRepeat(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
 
-const isRepeatable = ({ request: { effect, bearer, jar, health, bodyBytes: padded }, http }: Exchange): boolean =>
-  effect === 'read' &&
-  (bearer.kind === 'none' || bearer.kind === 'identity') &&
-  (jar ?? health ?? padded) === undefined &&
-  (http === undefined || bodyBytes(http) <= MAX_BYTES);
+/** Whether a request is a plain, small read: no special token, no cookies, no health check and no padded body. */
+function isRepeatable({ request: { effect, bearer, jar: cookieJar, health, bodyBytes: paddedSize }, http }: Exchange): boolean {
+  const hasOrdinaryToken = bearer.kind === 'none' || bearer.kind === 'identity';
+  const isPlain = (cookieJar ?? health ?? paddedSize) === undefined;
+  if (effect !== 'read' || !hasOrdinaryToken || !isPlain) return false;
+  return http === undefined || bodyBytes(http) <= MAX_BYTES;
+}
 
+/** Copies a read for the destination `to`. `nth` gives the copy a key of its own, so that it is really sent. */
 function repeatedRead(request: HttpRequest, to: Destination, nth: string, pauseMs = READ_INTERVAL_MS): HttpRequest {
   const parts = { ...pick(request, ['bearer', 'method', 'path', 'body', 'fresh']), to };
-  const marks = { ...pick(request, ['needsCache']), factors: factorsOf(to, request.bearer), pauseMs };
-  return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', isOptional: true, ...parts, ...marks };
+  const metadata = { ...pick(request, ['needsCache']), factors: factorsOf(to, request.bearer), pauseMs };
+  return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', isOptional: true, ...parts, ...metadata };
 }
 
 /** Returns the pause before each repetition. If the few failures all followed an idle period, the pauses reproduce that period. */
 function pausesFor(samples: readonly Sample[]): readonly number[] {
-  const idle = idleTimes(samples).filter((_, index) => samples[index]?.failed);
-  const isIdling = idle.length < MIN_AFTER_IDLING && Math.min(...idle) >= MIN_IDLE_MS;
-  return Array.from({ length: isIdling ? MIN_AFTER_IDLING - idle.length : FAILURE_ROUNDS }, () =>
-    isIdling ? Math.min(MAX_IDLE_MS, ...idle) : READ_INTERVAL_MS,
-  );
+  const idleMsBeforeFailures = idleTimes(samples).filter((_, index) => samples[index]?.failed);
+  const missingFailures = MIN_AFTER_IDLING - idleMsBeforeFailures.length;
+  const mayFailAfterIdling = missingFailures > 0 && Math.min(...idleMsBeforeFailures) >= MIN_IDLE_MS;
+  if (mayFailAfterIdling) return Array.from({ length: missingFailures }, () => Math.min(MAX_IDLE_MS, ...idleMsBeforeFailures));
+  return Array.from({ length: FAILURE_ROUNDS }, () => READ_INTERVAL_MS);
 }
 
 /**
@@ -66,11 +76,13 @@ export function* repeatFailed(ctx: CheckContext, to: Destination, samples: reado
   const failures = failuresIn(samples).flatMap(({ exchange }) => exchange ?? []);
   if (!mayRepeat(ctx) || failures.length === 0) return;
   const isHarmless = failures.every(({ http, tookMs }) => http?.status !== 429 && (http !== undefined || tookMs < QUICK_FAILURE_MS));
-  if (!isHarmless || ['always', 'by-size', 'after-idling'].includes(failurePatternOf(samples)?.pattern ?? '')) return;
+  if (!isHarmless) return;
+  const isPatternSettled = ['always', 'by-size', 'after-idling'].includes(failurePatternOf(samples)?.pattern ?? '');
+  if (isPatternSettled) return;
   const served = new Set(all.filter(({ http }) => http?.status === 200).map(requestKindOf));
-  const reads = samples.flatMap(({ exchange }) =>
-    exchange && isRepeatable(exchange) && served.has(requestKindOf(exchange)) ? exchange : [],
-  );
+  const reads = samples
+    .flatMap(({ exchange }) => exchange ?? [])
+    .filter((exchange) => isRepeatable(exchange) && served.has(requestKindOf(exchange)));
   const failedReads = reads.filter((one) => failures.includes(one));
   const read = minBy(failedReads.length > 0 ? failedReads : reads, ({ request }) => request.path.length);
   if (read === undefined) return;
@@ -85,7 +97,7 @@ const isAccepted = ({ http }: Exchange): boolean => [200, 400, 422].includes(htt
 
 /** Removes the exchanges that may have been queued behind a long response of this run. */
 export function undisturbed(exchanges: readonly Exchange[], others: readonly Exchange[]): readonly Exchange[] {
-  const long = [...exchanges, ...others].filter(({ http }) => http !== undefined && bodyBytes(http) > 4 * MAX_BYTES);
+  const long = [...exchanges, ...others].filter(({ http }) => http !== undefined && bodyBytes(http) > LONG_RESPONSE_BYTES);
   return exchanges.filter((one) => !long.some((other) => isMeanwhile(one, other)));
 }
 
@@ -102,7 +114,7 @@ export function lateReadIn(exchanges: readonly Exchange[], others: readonly Exch
     const same = elsewhere[requestKindOf(exchange)] ?? [];
     const concurrent = same.filter((other) => isMeanwhile(exchange, other));
     const usualMs = medianBy(concurrent.length > 0 ? concurrent : same, ({ tookMs }) => tookMs);
-    return isSlow(exchange.tookMs, 'response', usualMs, 2) ? exchange.tookMs - usualMs : 0;
+    return isSlow(exchange.tookMs, 'response', usualMs, SLOWDOWN_FACTOR) ? exchange.tookMs - usualMs : 0;
   };
   const groups = Object.values(groupBy(reads, (one) => `${requestKindOf(one)} ${one.http?.servedBy?.raw}`));
   const slow = groups.filter((group) => isSlow(medianBy(group, excessMs), 'response')).flat();
@@ -126,16 +138,22 @@ export function* repeatLate<T extends Delay>(
 ): Judging<T | undefined> {
   const samples: Sample[] = [];
   const controls: Exchange[] = [];
-  for (let [round, lastLate] = [0, 0]; mayRepeat(ctx) && round < DELAY_ROUNDS && round - lastLate < MAX_QUIET_ROUNDS; round += 1) {
+  let lastLateRound = 0;
+  for (let round = 0; mayRepeat(ctx) && round < DELAY_ROUNDS; round += 1) {
+    if (round - lastLateRound >= MAX_QUIET_ROUNDS) break;
     const nth = `late-${request.factors.node ?? request.to.kind}-${round}`;
     const sent = httpExchanges(yield* observeAll([request.to, ...others].map((to) => repeatedRead(request, to, nth))));
     const [suspect, slowest] = [sent[0], maxBy(sent.slice(1), ({ tookMs }) => tookMs)];
-    if (suspect === undefined || slowest === undefined || sent.length <= others.length || !sent.every(isAccepted)) break;
-    samples.push(sampleOf(suspect, false));
+    if (suspect === undefined || slowest === undefined) break;
+    const wereAllAccepted = sent.length > others.length && sent.every(isAccepted);
+    if (!wereAllAccepted) break;
+    const hasFailed = false;
+    samples.push(sampleOf(suspect, hasFailed));
     controls.push(slowest);
     const delay = detectDelay(samples, controls);
     if (delay !== undefined) return delay;
-    if (lateAlone([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0) lastLate = round;
+    const isOnlySuspectLate = lateAlone([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0;
+    if (isOnlySuspectLate) lastLateRound = round;
     // Brute-force protection counts rejections, and a delay on all components has another cause.
     else if (suspect.http?.status !== 200 || Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS) break;
   }

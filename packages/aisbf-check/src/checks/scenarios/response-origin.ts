@@ -18,10 +18,13 @@ export interface ResponseFingerprints {
   readonly coversAllNodes: boolean;
 }
 
+/** The number of hex digits in a fingerprint. */
+const FINGERPRINT_LENGTH = 24;
+
 /** Hashes the status and body of a response. Headers are ignored, because they vary between responses. */
 const fingerprintOf = (http: HttpResponse): string => {
   const { status, json, body } = responseView(http);
-  return digest([status, json ?? body], 24);
+  return digest([status, json ?? body], FINGERPRINT_LENGTH);
 };
 
 /** Groups nodes by fingerprint, given each node's responses to the same request. Nodes whose responses vary are omitted. */
@@ -41,15 +44,16 @@ export function fingerprintsOf(responses: ReadonlyMap<string, readonly HttpRespo
 
 /** Returns the nodes whose response differs from that of every other node. */
 export const uniqueNodes = ({ nodes }: ResponseFingerprints): ReadonlySet<string> =>
-  new Set([...nodes.values()].flatMap((alike) => (alike.length === 1 ? alike : [])));
+  new Set([...nodes.values()].filter((alike) => alike.length === 1).flat());
 
 /** Determines which node served a response that came through the balancer. */
 export function originOf({ nodes, coversAllNodes }: ResponseFingerprints, http: HttpResponse): Origin {
-  const [only, another] = nodes.get(fingerprintOf(http)) ?? [];
-  const isForeign = coversAllNodes && only === undefined;
+  const [matchingNode, secondMatch] = nodes.get(fingerprintOf(http)) ?? [];
+  const isForeign = coversAllNodes && matchingNode === undefined;
   if (http.servedBy !== undefined) {
     const { node } = http.servedBy;
     return node === undefined ? { isForeign } : { served: { node, by: 'header' }, isForeign };
   }
-  return only === undefined || another !== undefined ? { isForeign } : { served: { node: only, by: 'effect' }, isForeign };
+  if (matchingNode === undefined || secondMatch !== undefined) return { isForeign };
+  return { served: { node: matchingNode, by: 'effect' }, isForeign };
 }

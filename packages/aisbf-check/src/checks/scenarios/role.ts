@@ -14,6 +14,8 @@ import { nodeEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { sendChat } from './send-chat.js';
 
+// Recognizes a chat that failed only because its user lacks the role `admin`, which AISBF requires for global (not user-owned) routes.
+
 /** What a node's root page lists. */
 export interface RootListing {
   has(model: ModelRef): boolean;
@@ -31,15 +33,20 @@ function rootListing(json: unknown): RootListing {
 const UNKNOWN_ROUTE: readonly string[] = ['route-unknown', 'provider-unknown'];
 
 /** Whether the role may explain a failure: AISBF responds "unknown route" when a user who is no administrator calls a global route. */
-const mayLackRole = ({ identity, model }: Chat, result: TestResult): boolean =>
-  identity.kind === 'user' && identity.role !== 'admin' && !model.kind.startsWith('user-') && UNKNOWN_ROUTE.includes(result.code);
+function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
+  const isOrdinaryUser = identity.kind === 'user' && identity.role !== 'admin';
+  const isGlobalRoute = !model.kind.startsWith('user-');
+  return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE.includes(result.code);
+}
 
 /** Returns the first of these nodes whose root page lists the route. */
 function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: Chat): Judging<string | undefined> {
   const roots = yield* together(nodes.map((node) => attempt(nodeEndpoint(ctx, node, 'root'))));
   return nodes.find((_, index) => {
     const root = roots[index];
-    return root?.kind === 'value' && rootListing(root.value.value).has(model);
+    if (root?.kind !== 'value') return false;
+    const { value: json } = root.value;
+    return rootListing(json).has(model);
   });
 }
 
@@ -51,19 +58,21 @@ function* completesOn(ctx: CheckContext, node: string, chat: Chat): Judging<bool
 const mayUseGlobalRoutes = ({ kind, role }: Identity): boolean => kind === 'global' || role === 'admin';
 
 function* completesAnywhere(ctx: CheckContext, chat: Chat): Judging<boolean> {
-  return (yield* together(probedNodes(ctx.cluster).map(({ id }) => completesOn(ctx, id, chat)))).includes(true);
+  const completedByNode = yield* together(probedNodes(ctx.cluster).map(({ id }) => completesOn(ctx, id, chat)));
+  return completedByNode.includes(true);
 }
 
 /** Whether another identity of the route can call it. A user without a declared role may be an administrator, which only a chat shows. */
 function* hasOtherCaller(ctx: CheckContext, route: Route, chat: Chat): Judging<boolean> {
-  const others = route.identities.flatMap((id) => (id === chat.identity.id ? [] : (identityOf(ctx.cluster, id) ?? [])));
+  const others = route.identities.filter((id) => id !== chat.identity.id).flatMap((id) => identityOf(ctx.cluster, id) ?? []);
   if (others.some(mayUseGlobalRoutes)) return true;
   return (yield* together(others.map((identity) => completesAnywhere(ctx, { ...chat, identity })))).includes(true);
 }
 
 /**
- * Returns the result of a user whom every node denies a global route that exists, or undefined if the chat failed for another reason. The
- * test case fails if the route lists this user, or if none of its identities can call it.
+ * Explains a failed chat by a missing role: the global route exists, but every node denies it to this user. Returns undefined if the chat
+ * failed for another reason. The result is a failure if the route lists this user or none of its identities can call it. Otherwise the test
+ * case is not evaluated.
  */
 export function* lacksRole(
   ctx: CheckContext,

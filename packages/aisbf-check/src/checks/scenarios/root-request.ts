@@ -9,9 +9,9 @@ import { type Answered, answered } from '../core/responses.js';
 import { fail } from '../core/results.js';
 import { rateLimitResult } from '../core/without-response.js';
 
-/** A request with a predictable response (`GET /` or an empty chat), together with its outcome. */
+/** A request with a predictable response, together with that response. It is `GET /`, or an empty chat if the balancer hides `/`. */
 export interface RootRequest extends Exchange {
-  /** What is wrong with the response, or why there is none. Undefined if the response is correct. */
+  /** The test result that says what is wrong with the response, or why there is none. Undefined if the response is correct. */
   readonly verdict?: ProbeResult;
 }
 
@@ -26,8 +26,8 @@ function judgeEmptyChat(request: HttpRequest, { http, view, reading }: Answered)
 
 function judgeResponse(ctx: CheckContext, request: HttpRequest, response: Answered): ProbeResult | undefined {
   if (request.method === 'POST') return judgeEmptyChat(request, response);
-  const read = judgeJson(request, response, ctx.contract.endpoints.root.schema);
-  return read.kind === 'verdict' ? read.verdict : undefined;
+  const parsed = judgeJson(request, response, ctx.contract.endpoints.root.schema);
+  return parsed.kind === 'verdict' ? parsed.verdict : undefined;
 }
 
 function* send(ctx: CheckContext, request: HttpRequest): Judging<RootRequest> {

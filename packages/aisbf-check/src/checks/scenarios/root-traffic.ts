@@ -15,15 +15,15 @@ export type BalancedRequest = RootRequest & Origin;
 export interface RootTraffic {
   /** All requests through the balancer. */
   readonly sent: readonly RootRequest[];
-  /** The same without the requests that were skipped or failed on this machine. */
+  /** The requests through the balancer, except those that were skipped or failed on this machine. */
   readonly balanced: readonly BalancedRequest[];
   /** The direct requests by node: first the one that all checks share, then those on new connections. */
   readonly direct: ReadonlyMap<string, readonly RootRequest[]>;
   /** The nodes whose response differs from that of every other node. */
   readonly unique: ReadonlySet<string>;
   /**
-   * Upstream names that are not in the cluster file but may be aliases of its nodes. They are no fault: they only show that a node's
-   * `upstream` key is missing from the file.
+   * Upstream names (the balancer's names for its backends) that are not in the cluster file but may be aliases of its nodes. They are no
+   * fault: they only show that a node's `upstream` key is missing from the file.
    */
   readonly maybeNodes: ReadonlySet<string>;
   /** The fingerprints of the nodes' responses. */
@@ -35,29 +35,31 @@ export interface RootTraffic {
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * Returns the unknown upstream names that may be aliases of nodes. If no name is known, that is all of them. Otherwise it is those that
- * responded like a node, provided that enough nodes were not seen by name to account for them.
+ * Returns the unknown upstream names that may be aliases of nodes. If the balancer named no known node, every unknown name may be an alias.
+ * Otherwise only the names with correct responses may be, and only if there are no more unknown names than nodes that were never named.
  */
 function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedRequest[]): ReadonlySet<string> {
-  const unknownUpstreams = balanced.flatMap(({ http, verdict, isForeign }) =>
-    http?.servedBy === undefined || http.servedBy.node !== undefined
-      ? []
-      : [{ name: http.servedBy.raw, isBad: verdict !== undefined || isForeign }],
-  );
+  const unknownUpstreams = balanced.flatMap(({ http, verdict: problem, isForeign }) => {
+    const upstream = http?.servedBy;
+    if (upstream === undefined || upstream.node !== undefined) return [];
+    return [{ name: upstream.raw, isBad: problem !== undefined || isForeign }];
+  });
   const names = new Set(unknownUpstreams.map(({ name }) => name));
   const seenNodes = new Set(balanced.flatMap(({ http }) => http?.servedBy?.node ?? []));
   // If no name belongs to a node, the balancer has its own names for them: containers, pods or hashes.
   if (seenNodes.size === 0) return names;
-  if (names.size > probedNodes(ctx.cluster).filter(({ id }) => !seenNodes.has(id)).length) return NONE;
+  const unseenNodes = probedNodes(ctx.cluster).filter(({ id }) => !seenNodes.has(id));
+  if (names.size > unseenNodes.length) return NONE;
   for (const { name, isBad } of unknownUpstreams) if (isBad) names.delete(name);
   return names;
 }
 
 /** Adds to each request which node served it, and drops the requests that are no evidence about the balancer. */
 export const originsOf = (prints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
-  sent
-    .filter(isEvidenceOfTarget)
-    .map((one) => ({ ...one, ...(one.http === undefined ? { isForeign: false } : originOf(prints, one.http)) }));
+  sent.filter(isEvidenceOfTarget).map((request) => {
+    const origin = request.http === undefined ? { isForeign: false } : originOf(prints, request.http);
+    return { ...request, ...origin };
+  });
 
 const fingerprintsFrom = (direct: RootTraffic['direct']): ResponseFingerprints =>
   fingerprintsOf(new Map([...direct].map(([node, requests]) => [node, requests.flatMap(({ http }) => http ?? [])])));
@@ -73,6 +75,7 @@ function* chatTraffic(ctx: CheckContext, nodes: readonly string[], roots: RootTr
 
 /** Sends `GET /` through the balancer often enough to reach every node, and also to each node directly. All checks share the result. */
 export const rootTraffic = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<RootTraffic> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -84,7 +87,8 @@ export const rootTraffic = shared(
     const direct = new Map(nodes.map((node, index) => [node, requests[index] ?? []]));
     const prints = fingerprintsFrom(direct);
     const balanced = originsOf(prints, sent);
-    const [closedRoot] = (yield* isRootClosed(ctx, balanced, [...direct.values()].flat())) ? balanced : [];
+    const isRootHidden = yield* isRootClosed(ctx, balanced, [...direct.values()].flat());
+    const closedRoot = isRootHidden ? balanced[0] : undefined;
     if (closedRoot !== undefined) {
       const chats = yield* chatTraffic(ctx, nodes, direct);
       // Fall back to the root requests if the chats could not be sent. Records of earlier versions have no such chats.

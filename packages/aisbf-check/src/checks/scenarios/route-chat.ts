@@ -22,6 +22,8 @@ import { lacksRole } from './role.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
+// Sends a chat over a route of the cluster file and evaluates the response. Each `yield*` sends requests and waits for their responses.
+
 /** A route, and the chat with which one identity calls it. */
 export interface Subject {
   readonly route: Route;
@@ -36,27 +38,30 @@ export function subjectOf(ctx: CheckContext, testCase: TestCase): Subject | unde
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
   const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
   if (route === undefined || identity === undefined || model === undefined) return undefined;
-  const prompted = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };
-  return { route, chat: { identity, model, lookTwice: true, ...prompted, ...(route.expect.streaming === true ? { stream: true } : {}) } };
+  const promptOption = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };
+  const streamOption = route.expect.streaming === true ? { stream: true as const } : {};
+  // `lookTwice` repeats the chat once if its response is too slow.
+  return { route, chat: { identity, model, lookTwice: true, ...promptOption, ...streamOption } };
 }
 
 export const destinationOf = (testCase: TestCase): Destination =>
   testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
+/** Returns the providers of the chat's model according to each node that the test case may reach. Unreadable listings are left out. */
 function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly Members[]> {
   const nodes = nodesBehind(ctx, destinationOf(testCase));
   const listings = yield* together(nodes.map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
-  return listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : []));
+  return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
 }
 
-/** An autoselect may also call a provider only to choose, and such a provider cannot stand in for a member. */
+/** Returns the providers that may write an autoselect's response. A provider that it calls only to choose a model is not among them. */
 function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
   if (chat.model.kind !== 'autoselect') return {};
   const members = yield* membersBehind(ctx, testCase, chat);
   return { responders: uniq(members.flatMap(({ responders = [] }) => responders)).toSorted() };
 }
 
-/** Returns the provider or the candidate providers of a test case, as far as they are known. */
+/** Returns the provider, or the candidate providers, of a test case as `Factors`: the properties by which the diagnosis groups results. */
 export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Subject): Judging<Factors> {
   const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
@@ -64,7 +69,7 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Su
   return members.length === 0 ? {} : { candidates: uniq(members.flatMap(({ providers }) => providers)).toSorted() };
 }
 
-/** Sends the chat of a route. If its stream may do harm, the plain chat is sent instead, and the check `streaming` reports the gap. */
+/** Sends the chat of a route. If a stream could put a provider into cooldown, it is sent without streaming; the check `streaming` reports that. */
 function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: Subject): Judging<HttpRequest> {
   const to = destinationOf(testCase);
   const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
@@ -84,8 +89,9 @@ const DEFAULT_EXPECTATION: Expectation = { status: 200 };
 
 /** The judged chat of a route. The checks `route-matrix`, `latency` and `cost` all use it. */
 export interface RouteChat {
+  /** The test result of the chat. */
   readonly verdict: TestResult<ChatKind>;
-  /** The request and its outcome. Undefined if nothing was sent. */
+  /** The request (`question`) and its outcome. Undefined if nothing was sent. */
   readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
 }
 
@@ -101,9 +107,9 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
     ...omitUndefined({ provider, candidates }),
     ...(yield* respondersOf(ctx, testCase, chat)),
   };
-  const chosen = yield* attempt(send(ctx, testCase, subject));
-  if (chosen.kind === 'ended') return { verdict: { ...withData<ChatKind>(chosen.verdict, data), factors } };
-  const request = chosen.value;
+  const sending = yield* attempt(send(ctx, testCase, subject));
+  if (sending.kind === 'ended') return { verdict: { ...withData<ChatKind>(sending.verdict, data), factors } };
+  const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
   const destination = destinationOf(testCase);
   const isStream = request.chat?.stream === true;
@@ -117,11 +123,12 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
   if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
   const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
   if (undeclared !== undefined) return { verdict: { ...undeclared, factors }, sent };
-  const reason = `${route.id} as ${chat.identity.id} through ${destination.kind === 'node' ? destination.id : 'the balancer'}: ${result.reason}`;
+  const destinationLabel = destination.kind === 'node' ? destination.id : 'the balancer';
+  const reason = `${route.id} as ${chat.identity.id} through ${destinationLabel}: ${result.reason}`;
   return { verdict: { ...result, reason, factors }, sent };
 }
 
-const nameOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
+const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
 
 /** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
-export const routeChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = shared(nameOf, judgeChat);
+export const routeChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = shared(cacheKeyOf, judgeChat);

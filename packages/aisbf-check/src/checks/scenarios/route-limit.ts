@@ -38,6 +38,7 @@ export interface RouteLimit {
   readonly version: number;
   /** The key of the cluster file that declares the limit. */
   readonly declares: DeclarationName;
+  /** Returns the limit from a route's `expect` section, or undefined if the route declares none. */
   limitOf(expect: Expectation): number | undefined;
   /** Compares a chat that otherwise passed with the limit. */
   judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
@@ -45,6 +46,7 @@ export interface RouteLimit {
   needsConfirmation?(observation: Observation, limit: number): boolean;
 }
 
+/** The response that is compared with a limit. `meaning` is its parsed content. */
 export interface LimitedResponse {
   readonly observation: Observation;
   readonly meaning: ChatMeaning;
@@ -52,7 +54,7 @@ export interface LimitedResponse {
   readonly again?: Observation;
 }
 
-const meaningIn = (observation: Observation): ChatMeaning | undefined => {
+const parsedResponseOf = (observation: Observation): ChatMeaning | undefined => {
   const { http, reading } = exchangeOf(observation.question, observation);
   return http === undefined ? undefined : reading.meaning;
 };
@@ -66,27 +68,35 @@ function* confirmResponse(
   const next = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
   if (next === undefined) return undefined;
   const second = yield* observe(next);
-  return meaningIn(second)?.code === 'completed' ? second : undefined;
+  return parsedResponseOf(second)?.code === 'completed' ? second : undefined;
 }
 
+/** Evaluates one test case: gets the route's chat and, if that chat passed, compares its response with the limit. */
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
-  const { verdict: chat, sent } = yield* routeChat(ctx, testCase);
-  if (chat.status === 'not-evaluated') return chat;
-  const { factors = {} } = chat;
-  const maximum = limit.limitOf(ctx.cluster.routes.find(({ id }) => id === testCase.route)?.expect ?? { status: 200 });
-  const meaning = sent === undefined ? undefined : meaningIn(sent.observation);
-  if (chat.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
-    return { ...needMissing('a chat that comes out as expected', chat.reason, chat.evidence, { ...chat.data, chat: chat.code }), factors };
+  const { verdict: chatOutcome, sent } = yield* routeChat(ctx, testCase);
+  if (chatOutcome.status === 'not-evaluated') return chatOutcome;
+  const { factors = {} } = chatOutcome;
+  const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+  const maximum = limit.limitOf(route?.expect ?? { status: 200 });
+  const meaning = sent === undefined ? undefined : parsedResponseOf(sent.observation);
+  if (chatOutcome.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
+    return {
+      ...needMissing('a chat that comes out as expected', chatOutcome.reason, chatOutcome.evidence, {
+        ...chatOutcome.data,
+        chat: chatOutcome.code,
+      }),
+      factors,
+    };
   const { observation, question: request } = sent;
   const again = yield* confirmResponse(limit, sent, maximum);
   const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, maximum);
   const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
-  return { ...result, evidence, data: { ...chat.data, ...result.data }, factors };
+  return { ...result, evidence, data: { ...chatOutcome.data, ...result.data }, factors };
 }
 
 /**
- * Builds a check that compares the chats of `route-matrix` with a limit. A chat that fails altogether is left to `route-matrix`, so that one
- * cause fails only one check.
+ * Builds a check that compares each route's chat with a limit. The chats are those of the check `route-matrix`, which also reports a chat
+ * that fails altogether, so that one cause fails only one check.
  */
 export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
   const routesWithLimit = (ctx: CheckContext) => ctx.cluster.routes.filter(({ expect }) => limit.limitOf(expect) !== undefined);
@@ -100,11 +110,14 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
       return routesWithLimit(ctx).length === 0 ? noneDeclared(limit.declares) : undefined;
     },
+    // The permission `spends` allows requests that cost money.
     needs: () => [['spends']],
+    // The test cases. Each is one chat (`isChatOfEach`), so a small budget may skip some.
     cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
     isChatOfEach: true,
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
     worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
+    // `route-matrix` sends the same requests, so a plan counts them once.
     asksAs: 'route-matrix',
     *judge(testCase, ctx) {
       return allowed(ctx, 'spends') ? yield* judgeLimit(limit, ctx, testCase) : spendsNotAllowed('testing a limit takes a completion');

@@ -20,7 +20,10 @@ import { type Members, membersOf } from './members.js';
 import { untilItsTurn } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
-/** Returns the chat that this node gets anyway. With a small budget only one identity calls each route there, and it may be another one. */
+// Sends chats without putting a failing provider into cooldown, which would affect real users. A chat's "targets" (also called `ways`) are
+// the pairs of path and model name that may serve it. A neighbour is a node of another environment.
+
+/** Swaps in the identity that is assigned to call this route on this node. Such an assignment exists only if the budget is small. */
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
   const { cluster, soleCallers } = ctx;
   if (soleCallers === undefined) return chat;
@@ -38,6 +41,7 @@ interface AddressedChat {
   readonly chat: Chat;
 }
 
+/** Returns a cache key that is equal for equal chats. */
 const chatName = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
   JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
 const addressedChatName = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatName(chat)]);
@@ -54,7 +58,10 @@ export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat
   return undeclared('user', `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`);
 }
 
-/** Returns a function that builds the chat for an endpoint. If `providers` is unknown, the runner sends the chats of its group one at a time. */
+/**
+ * Returns a function that builds the request for a destination and a target. If `providers` is unknown, the request names its group as
+ * `sentinel`, and the runner sends the chats of that group one at a time.
+ */
 const requestBuilder =
   (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
   (to, way) =>
@@ -66,7 +73,7 @@ const isDirect = ({ model }: Chat): boolean => model.kind === 'provider' || mode
 
 const targetCache = oncePer((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
 
-/** Returns the targets of a chat: the pairs of path and model name that may serve it. They are cached, because they are compared by identity. */
+/** Returns the targets of a chat. They are cached, because callers compare them with `===`. */
 function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
   const cache = targetCache(ctx);
   const name = chatName(chat);
@@ -84,7 +91,7 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
   return previous?.meaning?.code === 'completed' ? previous.target : undefined;
 }
 
-/** Sends the direct control chats that a chat needs, and returns the providers that it can reach. */
+/** Sends control chats (direct chats that show whether each provider works), and returns the providers that the chat can reach. */
 function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, members: Members): Judging<readonly string[]> {
   if (!isDirect(chat)) return yield* reachableProviders(ctx, to, members);
   if (chat.stream === true) yield* observeAll(yield* controlsFor(ctx, to, members.members));
@@ -115,13 +122,15 @@ export interface PreparedChat {
  */
 export const prepareChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
-  const reason = whyChatIsImpossible(ctx, chat);
-  if (reason !== undefined) end(reason);
+  const impossibleResult = whyChatIsImpossible(ctx, chat);
+  if (impossibleResult !== undefined) end(impossibleResult);
   const providers = yield* providersReached(ctx, sending);
-  const proven = providers === undefined && to.kind === 'node' ? yield* waitForTurn(ctx, sending) : undefined;
-  const ways = targetsOf(ctx, chat);
-  const on = requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers);
-  return { buildRequest: on, ways: proven === undefined ? ways : [proven, ...ways.filter((way) => way !== proven)] };
+  const mustWait = providers === undefined && to.kind === 'node';
+  const workingTarget = mustWait ? yield* waitForTurn(ctx, sending) : undefined;
+  const targets = targetsOf(ctx, chat);
+  const buildRequest = requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers);
+  if (workingTarget === undefined) return { buildRequest, ways: targets };
+  return { buildRequest, ways: [workingTarget, ...targets.filter((target) => target !== workingTarget)] };
 });
 
 /** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
@@ -135,10 +144,10 @@ const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
 
 /** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
 const provenTarget = shared(chatName, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
-  const ways = targetsOf(ctx, chat);
-  if (ways.length < 2) return undefined;
+  const targets = targetsOf(ctx, chat);
+  if (targets.length < 2) return undefined;
   const sent = (yield* sendToEveryNode(ctx, chat)).flatMap((one) => (one.kind === 'value' ? [one.value] : []));
-  return ways.find((way) => sent.some((one) => one.target === way && one.meaning?.code === 'completed'));
+  return targets.find((way) => sent.some((one) => one.target === way && one.meaning?.code === 'completed'));
 });
 
 /**
@@ -149,8 +158,12 @@ export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judgi
   const sent = yield* tryChat(ctx, { to, chat });
   // If the most likely target works here, no other node needs to confirm it.
   const isProven = sent.target === targetsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
-  const way = to.kind === 'node' && !isProven ? yield* provenTarget(ctx, chat) : undefined;
-  const request = way === undefined || way === sent.target ? undefined : (yield* prepareChat(ctx, { to, chat })).buildRequest(to, way);
+  if (to.kind !== 'node' || isProven) return sent.question;
+  const workingTarget = yield* provenTarget(ctx, chat);
+  if (workingTarget === undefined || workingTarget === sent.target) return sent.question;
+  // Another target worked on some node, so send the chat again with that target.
+  const { buildRequest } = yield* prepareChat(ctx, { to, chat });
+  const request = buildRequest(to, workingTarget);
   if (request === undefined) return sent.question;
   yield* observe(request);
   return request;
@@ -175,14 +188,14 @@ function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging
 
 /** Sends a chat to every node and then through the balancer. That makes the results comparable, and avoids a provider that has just failed. */
 export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<HttpRequest> {
-  const reason = whyChatIsImpossible(ctx, chat);
-  if (reason !== undefined) end(reason);
+  const impossibleResult = whyChatIsImpossible(ctx, chat);
+  if (impossibleResult !== undefined) end(impossibleResult);
   yield* sendToEveryNode(ctx, chat);
   const to: Destination = { kind: 'balancer' };
   const providers = yield* providersReachedThroughAnyNode(ctx, chat);
   if (providers === undefined) yield* waitForTurn(ctx, { to, chat });
   const proven = yield* provenTarget(ctx, chat);
-  const ways = proven === undefined ? targetsOf(ctx, chat) : [proven];
-  const sent = yield* tryChatTargets(to, ways, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
+  const targets = proven === undefined ? targetsOf(ctx, chat) : [proven];
+  const sent = yield* tryChatTargets(to, targets, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
   return sent?.question ?? end(NO_CHAT_ENDPOINT);
 }

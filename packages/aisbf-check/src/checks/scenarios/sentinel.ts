@@ -8,6 +8,8 @@ import { modelName } from '../probes/chat.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
 import type { ChatAttempt } from './chat-targets.js';
 
+// Protects providers from a chat whose providers are unknown: a single node, the "sentinel", gets the chat before all other nodes.
+
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -15,22 +17,25 @@ function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
     const named = ctx.contract.parseModel(route.model);
     return named === undefined ? '' : modelName(named);
   });
-  const start = Math.max(0, names.indexOf(modelName(model))) % Math.max(1, nodes.length);
+  const routeIndex = Math.max(0, names.indexOf(modelName(model)));
+  const start = routeIndex % Math.max(1, nodes.length);
   return [...nodes.slice(start), ...nodes.slice(0, start)];
 }
 
 /** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
-function* needsNextSentinel({ question: request, meaning }: ChatAttempt): Judging<boolean> {
-  if (meaning === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
-  const { code, reachedProvider } = meaning;
+function* needsNextSentinel({ question: request, meaning: parsedResponse }: ChatAttempt): Judging<boolean> {
+  if (parsedResponse === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
+  const { code, reachedProvider } = parsedResponse;
   return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || code === 'garbage';
 }
 
+/** Builds the Redis scan for providers in cooldown. Returns undefined if no Redis is declared. */
 const cooldownKeysRequest = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
   cluster.redis === undefined
     ? undefined
     : redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
 
+/** Sends a scan and returns the keys that it found, or undefined if there is no scan or no response. */
 function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] | undefined> {
   if (request === undefined) return undefined;
   const { outcome } = yield* observe(request);
@@ -51,8 +56,9 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
   const before = yield* keysOf(cooldownKeysRequest(ctx, group, 'before'));
   const afterRequest = cooldownKeysRequest(ctx, group, 'after');
   const after = yield* keysOf(afterRequest);
-  const disabled = before === undefined ? undefined : after?.find((key) => !before.includes(key));
-  if (disabled === undefined || afterRequest === undefined) return;
+  if (before === undefined || afterRequest === undefined) return;
+  const disabled = after?.find((key) => !before.includes(key));
+  if (disabled === undefined) return;
   const reason = `the first request put a provider into cooldown (${disabled}), so ${group} was called on no other node`;
   end(notEvaluated('withheld', reason, [afterRequest.key], { because: 'would-trip-cooldown' }));
 }
@@ -66,6 +72,7 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
  * @returns the last chat that was sent to a sentinel, if any
  */
 export function* untilItsTurn(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
+  // Scan now, so that `requireNoCooldown` later gets this stored response as the state before the first chat.
   yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
   let last: ChatAttempt | undefined;
   for (const sentinel of nodesInTurn(ctx, chat.model)) {

@@ -4,11 +4,18 @@ import { destinationName } from '../../model/key.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { slownessOf } from '../../patterns/slowness.js';
 
-/** Returns the nodes that are slow on every new connection while other nodes are not. Their other delays need no second explanation. */
+/**
+ * Returns the nodes that are slow on every new connection while other nodes are not. That already explains any other delay of such a node.
+ * @param all all requests of the run, with their responses
+ */
 export function slowNodesIn(all: readonly Exchange[]): ReadonlySet<string> {
-  const reads = all.filter(({ request }) => request.to.kind === 'node' && request.fresh === true && request.chat === undefined);
+  const reads = all.filter(({ request }) => {
+    const usesNewConnection = request.fresh === true;
+    return request.to.kind === 'node' && usesNewConnection && request.chat === undefined;
+  });
   const byNode = Object.entries(groupBy(reads.filter(hasResponse), ({ request }) => destinationName(request.to)));
   const [slow, quick] = partition(byNode, ([, exchanges]) => exchanges.every(({ tookMs }) => isSlow(tookMs, 'response')));
-  const controls = quick.flatMap(([, exchanges]) => exchanges);
-  return new Set(slow.flatMap(([node, exchanges]) => (slownessOf(exchanges, controls) === undefined ? [] : node)));
+  const quickExchanges = quick.flatMap(([, exchanges]) => exchanges);
+  const clearlySlower = slow.filter(([, exchanges]) => slownessOf(exchanges, quickExchanges) !== undefined);
+  return new Set(clearlySlower.map(([node]) => node));
 }

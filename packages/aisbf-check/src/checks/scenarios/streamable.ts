@@ -11,6 +11,9 @@ import { endpointOf } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { membersOf } from './members.js';
 
+// Decides whether a chat may be streamed. Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
+
+/** Stands for the type of a provider that no listing has. */
 const UNKNOWN_TYPE = '';
 
 /** A provider that may write a stream, with its type as a node lists it. */
@@ -19,6 +22,7 @@ interface Responder {
   readonly type: string;
 }
 
+/** Returns the providers that may write the response to a chat on one node. */
 function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
   const { providers, responders = providers } = yield* membersOf(ctx, toNode(node), model, identity);
   const listed = ctx.contract.providersOf((yield* endpointOf(ctx, toNode(node), 'providers')).value);
@@ -38,7 +42,7 @@ function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging
   return { responders: listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : [])) };
 }
 
-/** Marks a stream whose end the release may drop, so that runner and checks read its response alike. */
+/** Sets `mayEndEarly` on a streamed chat if the AISBF release may drop the end of the stream, so that a missing end is not a failure. */
 export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat): Judging<Chat> {
   if (chat.stream !== true) return chat;
   const listing = yield* listingBehind(ctx, to, chat);
@@ -46,7 +50,7 @@ export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat
   return types.some((type) => mayEndStreamsEarly(ctx.contract, type)) ? { ...chat, mayEndEarly: true } : chat;
 }
 
-function skipped(ctx: CheckContext, route: Pick<Route, 'id'>, risk: string): ProbeResult {
+function skippedStreamResult(ctx: CheckContext, route: Pick<Route, 'id'>, risk: string): ProbeResult {
   const defect = `on AISBF ${ctx.contract.release} a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
   return needMissing('a provider that may be streamed to', `${route.id} was not streamed: ${defect}, and ${risk}`, [], {
     because: 'stream-may-harm',
@@ -63,13 +67,18 @@ export function* whyNoStream(
   route: Pick<Route, 'id' | 'forceStream'>,
   chat: Chat,
 ): Judging<ProbeResult | undefined> {
+  // A release that can stream to a provider of unknown type can stream to all providers.
   if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
   const listing = yield* listingBehind(ctx, to, chat);
   if ('unreadable' in listing) {
     if (listing.unreadable.code !== 'need-missing') end(listing.unreadable);
-    return skipped(ctx, route, 'no declared identity can list the providers of this route');
+    return skippedStreamResult(ctx, route, 'no declared identity can list the providers of this route');
   }
-  const harmed = listing.responders.find(({ type }) => !ctx.contract.streamable(type));
-  if (harmed === undefined) return undefined;
-  return skipped(ctx, route, harmed.type === UNKNOWN_TYPE ? `the type of ${harmed.provider} is unknown` : `${harmed.provider} is one`);
+  const unsafeResponder = listing.responders.find(({ type }) => !ctx.contract.streamable(type));
+  if (unsafeResponder === undefined) return undefined;
+  return skippedStreamResult(
+    ctx,
+    route,
+    unsafeResponder.type === UNKNOWN_TYPE ? `the type of ${unsafeResponder.provider} is unknown` : `${unsafeResponder.provider} is one`,
+  );
 }

@@ -12,6 +12,8 @@ import { type TokenRow, tokenRow } from '../probes/token-row.js';
 import { convergenceWindowMs } from './convergence.js';
 import { isDeactivated } from './token-owner.js';
 
+// Changes a canary token (a temporary token that this run inserts into MySQL) and polls every node until it shows each change.
+
 /** A node rejects a user token on a global path either way, but its message shows whether it knows the token. */
 const TOKEN_KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
 const TOKEN_UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
@@ -29,6 +31,7 @@ function probe(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName)
   return { ...request, key: `${request.key} ${name}` };
 }
 
+/** Describes one change: its SQL statement (`make`), the request that polls each node (`ask`), and the new and old expected responses. */
 function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   const isKnown = name === 'added' || name === 'switched-on';
   return {
@@ -46,7 +49,9 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
 
 /** Builds one probe for all nodes that makes these changes to a canary token in order, and finally deletes the token. */
 function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
-  const row = tokenRow(ctx, identity, 'revocation', ' revocation');
+  const ownerCheck = 'revocation';
+  const descriptionSuffix = ' revocation';
+  const row = tokenRow(ctx, identity, ownerCheck, descriptionSuffix);
   return convergenceRequest({
     title: `the life of a token of ${identity.username ?? ''}, watched by every node`,
     effect: 'mutates',
@@ -58,18 +63,20 @@ function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: rea
 
 /** Whether no row was inserted because the database lacks the user. */
 function isUserMissing({ outcome }: Observation): boolean {
-  const made = outcome.kind === 'answered' && outcome.answer.kind === 'convergence' ? outcome.answer.changes[0]?.made : undefined;
-  return made?.kind === 'answered' && made.answer.kind === 'sql' && made.answer.affected === 0;
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return false;
+  const insert = outcome.answer.changes[0]?.made;
+  return insert?.kind === 'answered' && insert.answer.kind === 'sql' && insert.answer.affected === 0;
 }
 
+/** Whether no node ever showed the first change, which adds the token. */
 const isShownNowhere = ({ outcome }: Observation): boolean =>
   outcome.kind === 'answered' &&
   outcome.answer.kind === 'convergence' &&
   outcome.answer.changes[0]?.watched.every(({ shown }) => shown === undefined) === true;
 
 /**
- * Changes a token of the dedicated test user while every node is polled. Returns undefined if the database lacks that user. Checks that
- * request the same changes share the probe.
+ * Changes a token of the dedicated test user while every node is polled, and returns the probe that did so. Returns undefined if the
+ * database lacks that user. Checks that request the same changes share the probe.
  */
 export const watchedToken = shared(
   (names: readonly ChangeName[]) => names.join(),

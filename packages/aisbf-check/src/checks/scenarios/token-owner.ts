@@ -7,6 +7,7 @@ import { sqlRequest } from '../probes/sql.js';
 /** The owner and permissions of a token, according to the declared database. */
 export interface TokenOwner {
   readonly username: string;
+  /** The `scope` column of the token: what the token may be used for. */
   readonly scope: string;
   /** Undefined where the release has no roles. */
   readonly role: string | undefined;
@@ -41,11 +42,12 @@ export type OwnerLookup =
 /** Looks up the owner of an identity's token. */
 export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<OwnerLookup> {
   const { outcome } = yield* observe(ownerRequest(ctx, identity));
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
-    return {
-      kind: 'unread',
-      why: outcome.kind === 'answered' ? 'it gave no rows' : outcome.kind === 'withheld' ? outcome.detail : outcome.message,
-    };
+  if (outcome.kind !== 'answered') {
+    // A `withheld` query was never sent. Any other query was sent and failed.
+    const why = outcome.kind === 'withheld' ? outcome.detail : outcome.message;
+    return { kind: 'unread', why };
+  }
+  if (outcome.answer.kind !== 'sql') return { kind: 'unread', why: 'it gave no rows' };
   const [row] = outcome.answer.rows;
   if (row === undefined) return { kind: 'unknown-token' };
   const { username, scope, role, active } = row;
@@ -60,7 +62,7 @@ export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<Own
   };
 }
 
-/** Whether the user is disabled in the database. Nodes then reject all of the user's tokens, including a canary token. */
+/** Whether the user is disabled in the database. Nodes then reject all of the user's tokens, even one that this run has just inserted. */
 export function* isDeactivated({ username = '' }: Pick<Identity, 'username'>): Judging<boolean> {
   const request = sqlRequest({
     title: `whether ${username} is active`,

@@ -8,6 +8,7 @@ import { toNode } from '../probes/http.js';
 import { countOf } from './canary-row.js';
 import { completionRoute, usageCount } from './usage-rows.js';
 
+/** A chat, and the "bracket" around it: a compound probe that reads the database before and after it sends the chat. */
 export interface UsageProbe {
   readonly chat: HttpRequest;
   readonly bracket: BracketRequest;
@@ -15,7 +16,8 @@ export interface UsageProbe {
 
 /**
  * Builds a probe that counts a token's usage rows, sends a chat, and waits for the count to rise by 1. The chat is not shared with other
- * checks, because a chat that was already sent would write no new row.
+ * checks, because a chat that was already sent would write no new row. Returns undefined if no such chat may be sent.
+ * `nth` is the label that keeps the chat apart from those of other checks.
  */
 export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', withinMs = 5000 } = {}): UsageProbe | undefined {
   const route = allowed(ctx, 'spends') ? completionRoute(ctx) : undefined;

@@ -27,22 +27,24 @@ export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlR
     factors: { identity: identity.id },
   });
 
-/** Finds a declared route whose chats write usage rows. It prefers a user's own provider. */
+/** Finds a declared route whose chats write usage rows, and returns its identity and model. It prefers a user's own provider. */
 export function completionRoute(ctx: CheckContext): CountedChat | undefined {
   const candidates = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     return route.identities.flatMap((id) => {
       const identity = identityOf(ctx.cluster, id);
-      const isUser = identity?.kind === 'user' && identity.username !== undefined;
-      return isUser && ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity)
-        ? [{ identity, model }]
-        : [];
+      if (identity?.kind !== 'user' || identity.username === undefined) return [];
+      const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
+      return canCallModel ? [{ identity, model }] : [];
     });
   });
   return candidates.find(({ model }) => model.kind === 'user-provider') ?? candidates[0];
 }
 
-/** Returns that route if the run may count the rows of all its chats. That needs a canary row, which shows which nodes must write them. */
+/**
+ * Returns the {@link completionRoute} if the run may count the rows of all its chats. That needs the permissions to send chats (`spends`)
+ * and to insert a test token (`mutates`). The test token shows which nodes use the declared database and so must write usage rows to it.
+ */
 export const countedRoute = (ctx: CheckContext): CountedChat | undefined =>
   allowed(ctx, 'spends') && allowed(ctx, 'mutates') ? completionRoute(ctx) : undefined;

@@ -10,6 +10,9 @@ import { evidenceOf, maxRequestsPerNode, separations } from './separations.js';
 
 const CHECK = 'separate-processes';
 
+// A process is recognized by its fingerprint, or "mark": the random order in which it lists HTTP methods. If fingerprints are not enough,
+// failed logins decide, because each process counts them separately. Failed logins need the permission `mutates`.
+
 /** Returns a "skipped" result if one of these probes was not sent, because of a budget or because the run ended. */
 function skippedResult(responses: Responses, keys: readonly string[]): ProbeResult | undefined {
   for (const key of keys) {
@@ -20,7 +23,7 @@ function skippedResult(responses: Responses, keys: readonly string[]): ProbeResu
   return undefined;
 }
 
-/** Returns the result for a node whose process cannot be identified. `because` shows whether failed logins (`mutates`) could still do so. */
+/** Returns the result for a node whose process cannot be identified. Its `because` tells the report whether allowing `mutates` would help. */
 function unidentifiedResult(
   ctx: CheckContext,
   node: string,
@@ -39,12 +42,12 @@ function judgeSeveral(
   evidence: readonly string[],
 ): TestResult<SeparateProcessesKind> {
   const workers = declaredWorkers(ctx.cluster, node);
-  const seen = `${processes} processes responded at the address of ${node}`;
+  const summary = `${processes} processes responded at the address of ${node}`;
   const data = { processes, origins, ...omitUndefined({ workers }) };
   if (leadsTo.length > 0)
-    return fail('several-processes', `${seen}, and some look like those of ${leadsTo.join(', ')}`, evidence, { ...data, leadsTo });
-  if (workers === undefined) return fail('several-processes', seen, evidence, data);
-  const reason = `${seen}, and the cluster file says workers: ${workers}`;
+    return fail('several-processes', `${summary}, and some look like those of ${leadsTo.join(', ')}`, evidence, { ...data, leadsTo });
+  if (workers === undefined) return fail('several-processes', summary, evidence, data);
+  const reason = `${summary}, and the cluster file says workers: ${workers}`;
   return processes > workers ? fail('several-processes', reason, evidence, data) : pass(reason, evidence, data);
 }
 
@@ -89,8 +92,7 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
 }
 
 /**
- * Checks that no two node addresses lead to the same process. A process is identified by its "mark": the random order in which it lists HTTP
- * methods. If marks are not enough, failed logins decide, because each process counts them separately.
+ * Checks that no two node addresses lead to the same process. Each node is one test case (`cells`), and no permission is required (`needs`).
  */
 export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   id: CHECK,

@@ -7,8 +7,9 @@ import { answered } from '../core/responses.js';
 import { failedLoginRequest } from '../probes/dashboard.js';
 import type { Separation } from './kind.js';
 
-// Proves which nodes are one process when reading cannot. Each process counts failed logins by name and locks a name at a threshold. Every node
-// gets just over half that many under one made-up name. A node that then locks the name has counted another node's logins too.
+// Uses failed logins to prove which nodes are one process. Each process counts failed logins by user name and locks a name at a threshold.
+// Every node gets just over half that many logins under one shared, made-up name. A node that then locks the name has counted another
+// node's logins too, and is a "suspect".
 interface LoginCounts {
   /** The number of failed logins that locks a name. */
   readonly threshold: number;
@@ -21,9 +22,10 @@ const loginCountsOf = (ctx: CheckContext): LoginCounts => {
   return { threshold, perNode: Math.floor(threshold / 2) + 1 };
 };
 
-/** The maximum number of groups to identify. Any remaining suspects are reported as uncertain. */
+/** The maximum number of groups (nodes that are one process) to identify. Any remaining suspects are reported as uncertain. */
 const MAX_GROUPS = 3;
 
+/** Derives a made-up user name that is unique to this run and to `owner`. */
 const loginName = (ctx: CheckContext, owner: string): string => `aisbf-check-${digest([ctx.seed, owner, 'login'], 10)}`;
 
 const logins = (ctx: CheckContext, node: string, name: string, from: number, to: number): readonly HttpRequest[] =>
@@ -42,6 +44,7 @@ const crossedLogin = (ctx: CheckContext, target: string, owner: string): HttpReq
   failedLoginRequest(ctx, target, loginName(ctx, owner), `of ${owner}`);
 
 interface Reply {
+  /** Whether the node refused the login as usual, reported the name as locked, or did not respond as AISBF does (`unseen`). */
   readonly meaning: 'refused' | 'locked' | 'unseen';
   /** The address that the node reports for itself in its redirect. */
   readonly origin: string | undefined;
@@ -60,16 +63,16 @@ const tryLogins = (requests: readonly HttpRequest[]): Judging<readonly Reply[]> 
 function* groupsAmong(ctx: CheckContext, suspects: readonly string[]): Judging<readonly (readonly string[])[]> {
   const groups: (readonly string[])[] = [];
   let remaining = suspects;
-  for (let turn = 0; turn < MAX_GROUPS && remaining.length > 1; turn += 1) {
+  for (let round = 0; round < MAX_GROUPS && remaining.length > 1; round += 1) {
     const [anchor = '', ...others] = remaining;
     remaining = others;
-    const before = yield* tryLogins(ownLogins(ctx, anchor));
+    const lockingReplies = yield* tryLogins(ownLogins(ctx, anchor));
     // A node that locks a name too early may also have locked the shared name by itself.
-    if (before.some(({ meaning }) => meaning !== 'refused')) continue;
+    if (lockingReplies.some(({ meaning }) => meaning !== 'refused')) continue;
     const crossed = yield* tryLogins(others.map((other) => crossedLogin(ctx, other, anchor)));
-    const same = others.filter((_, index) => crossed[index]?.meaning === 'locked');
-    if (same.length > 0) groups.push([anchor, ...same]);
-    remaining = others.filter((other) => !same.includes(other));
+    const sameProcess = others.filter((_, index) => crossed[index]?.meaning === 'locked');
+    if (sameProcess.length > 0) groups.push([anchor, ...sameProcess]);
+    remaining = others.filter((other) => !sameProcess.includes(other));
   }
   return groups;
 }
@@ -78,6 +81,7 @@ function* groupsAmong(ctx: CheckContext, suspects: readonly string[]): Judging<r
 export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, Separation>> {
   const { threshold, perNode } = loginCountsOf(ctx);
   const replies = new Map<string, readonly Reply[]>(nodes.map((node) => [node, []]));
+  // Sends the logins numbered `from` to `last` under the shared name, and adds the replies to `replies`.
   const send = function* (to: readonly string[], from: number, last: number): Judging<void> {
     const newReplies = yield* together(to.map((node) => tryLogins(sharedLogins(ctx, node, from, last))));
     for (const [index, node] of to.entries()) replies.set(node, [...(replies.get(node) ?? []), ...(newReplies[index] ?? [])]);
@@ -86,13 +90,15 @@ export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Jud
   // Only a node that rejects the first login as AISBF does gets more.
   const counting = nodes.filter((node) => replies.get(node)?.[0]?.meaning === 'refused');
   yield* send(counting, 2, perNode);
+  // One more login shows whether the name is locked already.
   yield* send(counting, perNode + 1, perNode + 1);
   const suspects = counting.filter((node) => replies.get(node)?.at(-1)?.meaning === 'locked');
   const groups = yield* groupsAmong(ctx, suspects);
-  const alone = counting.filter((node) => !suspects.includes(node));
-  yield* send(alone, perNode + 2, threshold);
+  const nonSuspects = counting.filter((node) => !suspects.includes(node));
+  // The other nodes are taken up to the threshold, to confirm that they count failed logins at all.
+  yield* send(nonSuspects, perNode + 2, threshold);
   // The last login waits until the others are counted, because concurrent logins may all pass the lockout.
-  yield* send(alone, threshold + 1, threshold + 1);
+  yield* send(nonSuspects, threshold + 1, threshold + 1);
 
   const separationOf = (node: string): Separation => {
     if (!counting.includes(node)) return { kind: 'unseen' };
@@ -103,9 +109,9 @@ export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Jud
     if (suspects.includes(node)) return { kind: 'uncertain' };
     if (nodeReplies.slice(0, perNode + 1).some(({ meaning }) => meaning !== 'refused')) return { kind: 'unseen' };
     if (origins.length > 1) return { kind: 'several', processes: origins.length, origins, leadsTo: [] };
-    const after = nodeReplies.slice(perNode + 1).map(({ meaning }) => meaning);
-    if (after.includes('locked')) return { kind: 'separate', by: 'logins' };
-    return { kind: after.includes('unseen') ? 'unseen' : 'uncounted' };
+    const laterReplies = nodeReplies.slice(perNode + 1).map(({ meaning }) => meaning);
+    if (laterReplies.includes('locked')) return { kind: 'separate', by: 'logins' };
+    return { kind: laterReplies.includes('unseen') ? 'unseen' : 'uncounted' };
   };
   return new Map(nodes.map((node) => [node, separationOf(node)]));
 }

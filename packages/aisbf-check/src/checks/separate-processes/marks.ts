@@ -9,17 +9,18 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { nodesSharingProcesses } from './overlap.js';
 import { CONNECTIONS, distinctOrders, orderRequests, readOrders } from './workers.js';
 
-/** The fingerprint of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
+/** The fingerprint ("mark") of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
 export type ProcessMark =
   /** The node did not list its methods: it did not respond, or (`hidden`) it responded differently from AISBF. */
   | { readonly kind: 'unseen'; readonly hidden: boolean }
   /** The order changes from one connection to the next. `leadsTo` names the other nodes that show the same orders. */
   | { readonly kind: 'several'; readonly processes: number; readonly leadsTo: readonly string[] }
-  /** No other node lists the methods in the same order, except on a different port. */
+  /** No other node lists the methods in the same order, or only nodes on a different port do. */
   | { readonly kind: 'alone' }
   /** Other nodes list the same order, as 1 in 120 pairs does by chance. `address` is set if they all report the same address. */
   | { readonly kind: 'alike'; readonly nodes: readonly string[]; readonly address: string | undefined; readonly processes: number };
 
+/** Builds a request that the node redirects to its login page. The redirect shows the address that the node reports for itself. */
 const addressRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.dashboard.probe });
 
@@ -48,10 +49,12 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
   const firstOrders = yield* together(nodes.map((node) => readOrders(ctx, node, CONNECTIONS.first)));
   const listingNodes = nodes.filter((_, index) => firstOrders[index]?.every(({ methods }) => methods !== undefined));
   const orders = yield* readOrdersByNode(ctx, listingNodes);
+  // A node's signature is the list of all orders that it showed.
   const signatureOf = (node: string): string => orders.get(node)?.join() ?? '';
   const bySignature = new Map(Object.entries(groupBy(listingNodes, signatureOf)));
-  // All nodes are probed, to notice an address that nodes with different orders share.
-  const probed = bySignature.size < listingNodes.length ? listingNodes : [];
+  // If any two signatures are equal, every node's address is read, to notice an address that nodes with different signatures share.
+  const hasEqualSignatures = bySignature.size < listingNodes.length;
+  const probed = hasEqualSignatures ? listingNodes : [];
   const reported = yield* together(probed.map((node) => addressOf(addressRequest(ctx, node))));
   const addresses = new Map(probed.map((node, index) => [node, reported[index]]));
   // Containers on different machines may all report the same address, which then identifies no process.
@@ -64,14 +67,14 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
     const processes = orders.get(node)?.length;
     if (processes === undefined) return { kind: 'unseen', hidden: firstOrders[index]?.every(({ responded }) => responded) === true };
     const address = addresses.get(node);
-    // A process listens on one port.
+    // These nodes have the same signature, and include this node. A node on another port cannot be the same process.
     const lookalikes = (bySignature.get(signatureOf(node)) ?? []).filter((other) => {
       const port = addresses.get(other)?.port;
       return address === undefined || port === undefined || port === address.port;
     });
-    const isShared =
-      signaturesByHost.get(address?.host)?.size === 1 && lookalikes.every((other) => addresses.get(other)?.host === address?.host);
-    const sharedAddress = lookalikes.length > 1 && isShared ? address?.host : undefined;
+    const hostHasOneSignature = signaturesByHost.get(address?.host)?.size === 1;
+    const allReportSameHost = lookalikes.every((other) => addresses.get(other)?.host === address?.host);
+    const sharedAddress = lookalikes.length > 1 && hostHasOneSignature && allReportSameHost ? address?.host : undefined;
     if (processes > 1 && sharedAddress === undefined) return { kind: 'several', processes, leadsTo: nodesSharingProcesses(node, orders) };
     return lookalikes.length < 2 ? { kind: 'alone' } : { kind: 'alike', nodes: lookalikes, address: sharedAddress, processes };
   };

@@ -1,9 +1,12 @@
-/** Five methods can be listed in 120 orders. */
+// Each AISBF process lists its 5 allowed HTTP methods in a random but fixed order, so an order serves as the fingerprint of a process.
+
+/** The number of orders in which 5 methods can be listed. */
 const POSSIBLE_ORDERS = 120;
 
-/** An overlap counts if at most this share of healthy clusters would show one by chance. */
+/** Orders that two nodes have in common count as evidence only if the probability of a coincidence is at most this. */
 const MAX_CHANCE = 0.005;
 
+/** Returns the binomial coefficient: the number of ways to choose `chosen` of `items`. */
 const combinations = (items: number, chosen: number): number => (chosen === 0 ? 1 : (items / chosen) * combinations(items - 1, chosen - 1));
 
 /**
@@ -15,6 +18,7 @@ export function nodesSharingProcesses(node: string, ordersByNode: ReadonlyMap<st
   const others = [...ordersByNode].filter(([other]) => other !== node);
   const elsewhere = new Set(others.flatMap(([, theirs]) => theirs));
   const common = orders.filter((order) => elsewhere.has(order)).length;
+  // An upper bound of the probability that one node shares this many orders with the others by coincidence.
   const chancePerNode =
     (combinations(orders.length, common) * combinations(elsewhere.size, common)) / combinations(POSSIBLE_ORDERS, common);
   if (ordersByNode.size * chancePerNode > MAX_CHANCE) return [];

@@ -18,31 +18,37 @@ function separationFromMark(mark: ProcessMark | undefined): Separation {
 }
 
 /** Each worker counts failed logins separately, so the count proves nothing at an address with several workers. */
-const canCountLogins = (ctx: CheckContext, node: string, mark: ProcessMark | undefined): boolean =>
-  !declaresSeveralWorkers(ctx.cluster, node) && !(mark !== undefined && 'processes' in mark && mark.processes > 1);
+function canCountLogins(ctx: CheckContext, node: string, mark: ProcessMark | undefined): boolean {
+  if (declaresSeveralWorkers(ctx.cluster, node)) return false;
+  const showsSeveralWorkers = mark !== undefined && 'processes' in mark && mark.processes > 1;
+  return !showsSeveralWorkers;
+}
 
 /** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
 export const separations = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, Separation>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const marks = yield* readMarks(ctx, nodes);
     const fromMarks = new Map(nodes.map((node) => [node, separationFromMark(marks.get(node))]));
-    // A node whose mark is hidden may be the same process as any other node.
-    const isHidden = [...marks.values()].some((mark) => mark.kind === 'unseen' && mark.hidden);
-    const suspects = nodes.filter((node) => (isHidden || marks.get(node)?.kind === 'alike') && canCountLogins(ctx, node, marks.get(node)));
+    // A node that responds but hides its mark may be the same process as any other node.
+    const isAnyMarkHidden = [...marks.values()].some((mark) => mark.kind === 'unseen' && mark.hidden);
+    const ambiguous = nodes.filter((node) => isAnyMarkHidden || marks.get(node)?.kind === 'alike');
+    const suspects = ambiguous.filter((node) => canCountLogins(ctx, node, marks.get(node)));
     if (suspects.length === 0 || !allowed(ctx, 'mutates')) return fromMarks;
     const fromLogins = yield* proveByLogins(ctx, suspects);
     return new Map(
       [...fromMarks].map(([node, fromMark]) => {
         const proof = fromLogins.get(node) ?? fromMark;
+        // A unique mark stands, unless the logins prove that the node shares a process.
         return [node, fromMark.kind === 'separate' && proof.kind !== 'one-process' ? fromMark : proof];
       }),
     );
   },
 );
 
-/** A result does not need the optional requests, so one that was not sent is no evidence. */
+/** Whether a request counts as evidence. An optional request that was never sent (`withheld`) does not. */
 function isEvidence({ key, isOptional }: HttpRequest, responses: Responses): boolean {
   const outcome = responses.get(key)?.outcome;
   return outcome !== undefined && !(isOptional && outcome.kind === 'withheld');
@@ -56,6 +62,9 @@ export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string
     .map(({ key }) => key),
 ];
 
+/** The number of requests is the same for every node, so any id will do to count them. */
+const ANY_NODE = '';
+
 /** Returns the maximum number of requests to one node. */
 export const maxRequestsPerNode = (ctx: CheckContext): number =>
-  markRequests(ctx, '').length + (allowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);
+  markRequests(ctx, ANY_NODE).length + (allowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);

@@ -6,8 +6,11 @@ import { attempt, type Judging, together } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 import { methodsRequest } from '../probes/dashboard.js';
 
-/** How many new connections a node gets. The first ones show whether it lists its methods at all. */
+// Counts the worker processes behind a node's address. Each process lists the allowed HTTP methods in its own random order.
+
+/** How many new connections are opened to a node. */
 export const CONNECTIONS = {
+  /** These show whether the node lists its methods at all. */
   first: 2,
   /** Two equally busy workers are missed on 8 connections in 0.8% of runs. */
   usual: 8,
@@ -16,8 +19,8 @@ export const CONNECTIONS = {
 } as const;
 
 /**
- * Builds the requests that show which processes serve a node's address: each process lists the allowed HTTP methods in its own random order.
- * The node rejects them, which brute-force protection may count, so most of them are sent after the chats.
+ * Builds one request per connection that makes the node list its methods. The node rejects these requests, and brute-force protection may
+ * count the rejections, so most of them are sent after the run's chats.
  */
 export const orderRequests = (ctx: CheckContext, node: string, connections: number): readonly HttpRequest[] =>
   Array.from({ length: connections }, (_, index) => {

@@ -13,16 +13,21 @@ import { MAX_WRITERS, writersOf } from './writers.js';
 
 const CHECK = 'shared-cache';
 
-/** Returns the test cases of each node. The `read` case needs a second node, and a cache whose entries can be seen in Redis. */
+/** Returns the kinds (`part`) of test case that each node gets. `read` needs a second node, and a cache whose entries can be seen in Redis. */
 const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
   probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
 
+/** The listings that are read from a node before a chat. */
+const LISTINGS_BEFORE_CHAT = 4;
+
 /** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
+  // A writer is a chat that can put an entry into the cache.
   const writers = writersOf(ctx);
-  // A rotation needs control chats first: at most one for each declared route.
-  const controls = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider') ? ctx.cluster.routes.length : 0;
-  const reads = globalIdentities(ctx.cluster).length * nodesProbed + 4 + ctx.cluster.neighbours.length;
+  // Before a rotation is called, a direct control chat tests each of its providers: at most one for each declared route.
+  const hasIndirectWriter = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider');
+  const controls = hasIndirectWriter ? ctx.cluster.routes.length : 0;
+  const reads = globalIdentities(ctx.cluster).length * nodesProbed + LISTINGS_BEFORE_CHAT + ctx.cluster.neighbours.length;
   return { requests: reads + MAX_WRITERS * 2 + controls + 2, completions: writers.length + controls };
 }
 
@@ -39,6 +44,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (redis === undefined) return noneDeclared('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
+  // The permission `spends` allows requests that cost money. `cells` lists the test cases.
   needs: () => [['spends']],
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => partsOf(ctx).map((part) => ({ check: CHECK, node: id, part }))),
   worstCase(testCase, ctx) {
@@ -58,8 +64,8 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   *judge({ node = '', part }, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
-    return part === 'read'
-      ? yield* judgeReadAndWriter(ctx, node)
-      : yield* judgeLifetime(ctx, node, (yield* judgeCacheWrite(ctx, node)).verdict);
+    if (part === 'read') return yield* judgeReadAndWriter(ctx, node);
+    const { verdict: writeResult } = yield* judgeCacheWrite(ctx, node);
+    return yield* judgeLifetime(ctx, node, writeResult);
   },
 });

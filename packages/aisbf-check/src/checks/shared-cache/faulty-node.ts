@@ -7,8 +7,11 @@ import { byName, shared } from '../core/shared.js';
 import type { SharedCacheKind } from './kind.js';
 import { allWritten, judgeRead, judgeRepetition } from './read.js';
 
+// Finds the node that causes cache misses. One node (the writer) caches a chat, and another (the reader) repeats it and should get a hit.
+
 type Result = TestResult<SharedCacheKind>;
-type FaultyEnd = Pick<SharedCacheKind['data'], 'faultyNode' | 'otherPairs'>;
+/** The node that causes the misses, and a sentence on how the other pairs of nodes show that. */
+type Attribution = Pick<SharedCacheKind['data'], 'faultyNode' | 'otherPairs'>;
 
 /** A node that repeated another node's chat, and whether it was served from the cache. */
 interface Pair {
@@ -19,34 +22,37 @@ interface Pair {
 
 const isMiss = ({ code }: Result): boolean => code === 'not-served-from-cache';
 
-const readBy = shared(byName, (ctx, node: string): Judging<Result> => resultOf(judgeRead(ctx, node)));
+const readTestOf = shared(byName, (ctx, node: string): Judging<Result> => resultOf(judgeRead(ctx, node)));
 
 function* pairOf(ctx: CheckContext, reader: string): Judging<Pair> {
-  const result = yield* readBy(ctx, reader);
+  const result = yield* readTestOf(ctx, reader);
   return { reader, writer: result.data.writer ?? '', result };
 }
 
 /** Lets the reader try a third node's entry that was served elsewhere. The missed entry cannot be reused, because the miss replaced it. */
-function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits: readonly Pair[]): Judging<FaultyEnd | undefined> {
+function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits: readonly Pair[]): Judging<Attribution | undefined> {
   const written = yield* allWritten(ctx, undefined);
-  const third = hits.find((hit) => ![reader, writer].includes(hit.writer))?.writer ?? '';
+  const third = hits.find((hit) => ![reader, writer].includes(hit.writer))?.writer;
+  if (third === undefined) return undefined;
   const entry = written.get(third)?.entry;
   // A reader that also writes to the wrong place is already reported by its write test.
   if (entry === undefined || written.get(reader)?.entry === undefined) return undefined;
-  const control: Result = yield* resultOf(judgeRepetition(ctx, reader, third, entry));
-  if (isMiss(control)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${third} that another node serves` };
-  return control.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${third}` } : undefined;
+  const retry: Result = yield* resultOf(judgeRepetition(ctx, reader, third, entry));
+  if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${third} that another node serves` };
+  return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${third}` } : undefined;
 }
 
 /** Finds the one node that explains all cache misses, or returns undefined if there is no such node. */
 const findFaultyNode = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
-  function* (ctx, _: undefined): Judging<FaultyEnd | undefined> {
+  function* (ctx, _: undefined): Judging<Attribution | undefined> {
     const pairs = yield* together(probedNodes(ctx.cluster).map(({ id }) => pairOf(ctx, id)));
     const hits = pairs.filter(({ result }) => result.status === 'pass');
     const [miss, ...otherMisses] = pairs.filter(({ result }) => isMiss(result));
     if (miss === undefined || hits.length === 0) return undefined;
     if (otherMisses.length === 0) return yield* isolateWithThirdNode(ctx, miss, hits);
+    // Exactly one of the two nodes of the first miss must take part in all other misses.
     const [faultyNode, another] = [miss.reader, miss.writer].filter((node) =>
       otherMisses.every(({ reader, writer }) => [reader, writer].includes(node)),
     );
@@ -57,6 +63,8 @@ const findFaultyNode = shared(
 
 /** Judges whether a node reads from the shared cache. A miss may be caused by the reader or the writer, and the other pairs show which. */
 export function* judgeReadAndWriter(ctx: CheckContext, node: string): Judging<Result> {
-  const result = yield* readBy(ctx, node);
-  return isMiss(result) ? withData(result, (yield* findFaultyNode(ctx, undefined)) ?? {}) : result;
+  const result = yield* readTestOf(ctx, node);
+  if (!isMiss(result)) return result;
+  const attribution = yield* findFaultyNode(ctx, undefined);
+  return withData(result, attribution ?? {});
 }

@@ -1,6 +1,6 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** The result codes and data of the check `shared-cache`. */
+/** The result codes and data of the check `shared-cache`, which tests that all nodes use one response cache in Redis. */
 export interface SharedCacheKind {
   readonly code:
     | 'cached-in-redis'
@@ -26,7 +26,7 @@ export interface SharedCacheKind {
     readonly isDefault: boolean;
     /** The node that wrote the entry which this node should serve. */
     readonly writer: string;
-    /** Whether the reader or the writer caused a miss, and the evidence from other pairs of nodes. */
+    /** The node that caused a cache miss, and a sentence on how the other pairs of reading and writing nodes show that. */
     readonly faultyNode: string;
     readonly otherPairs: string;
     /** The result code of the chat, if it did not complete. */

@@ -6,10 +6,14 @@ import { fail, notApplicable } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import type { SharedCacheKind } from './kind.js';
 
+// Compares how long the nodes' cache entries live. The "usual" TTL is the longest one among the other nodes.
+
 /** A TTL below this share of the usual TTL is too short. */
 const TOO_SHORT_RATIO = 0.7;
 /** A TTL of at least this share of the usual TTL counts as the same setting. */
 const SAME_TTL_RATIO = 0.9;
+/** A TTL is compared only if at least this many other nodes agree on theirs. */
+const MIN_AGREEING_NODES = 2;
 
 /** The TTL of a cache entry, in seconds. */
 interface Lifetime {
@@ -22,9 +26,10 @@ interface Lifetime {
 /** Returns the TTL of each node's entries, from the probes that this run has already sent. */
 function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
-  const seen = new Map<string, Lifetime>();
+  const lifetimeByNode = new Map<string, Lifetime>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
     const { node, entry } = request.factors;
+    // A `bracket` probe sends chats (`stimuli`) and then reads Redis (`after`). Only those sent directly to a node count.
     if (request.kind !== 'bracket' || node === undefined || entry !== 'direct') continue;
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     // A chat that another check has already sent is reused, so its entry is as old as that chat.
@@ -34,13 +39,15 @@ function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<strin
       const found = outcome.answer.after[index]?.outcome;
       const remaining = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;
       const maxAgeSeconds = (atMs + durationMs - writtenMs) / 1000;
-      if (remaining > (seen.get(node)?.remaining ?? 0)) seen.set(node, { remaining, upperBound: remaining + maxAgeSeconds });
+      if (remaining > (lifetimeByNode.get(node)?.remaining ?? 0))
+        lifetimeByNode.set(node, { remaining, upperBound: remaining + maxAgeSeconds });
     }
   }
-  return seen;
+  return lifetimeByNode;
 }
 
 const lifetimes = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined) {
     return lifetimesIn(ctx, yield* afterAll());
@@ -51,15 +58,18 @@ const lifetimes = shared(
 function* unlessExpired(ctx: CheckContext, node: string, missing: TestResult<SharedCacheKind>): Judging<TestResult<SharedCacheKind>> {
   const responses = yield* afterAll();
   const [lookup, chat] = missing.evidence.map((key) => responses.get(key));
-  const others = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
-  if (lookup === undefined || chat === undefined || others.length === 0 || lookup.atMs - chat.atMs < 1000 * Math.max(...others))
-    return missing;
+  const otherTtls = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
+  if (lookup === undefined || chat === undefined || otherTtls.length === 0) return missing;
+  const ageAtLookupMs = lookup.atMs - chat.atMs;
+  if (ageAtLookupMs < 1000 * Math.max(...otherTtls)) return missing;
   return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missing.evidence, { because: 'expired' });
 }
 
 /**
  * Compares the TTL of a node's cache entries with that of the other nodes. A much shorter TTL is within the declared maximum, but causes
  * cache misses on the other nodes. The node fails only if most of the others, and at least 2, agree.
+ *
+ * @param written the result of the node's write test, which is returned unless the TTLs change it
  */
 export function* judgeLifetime(
   ctx: CheckContext,
@@ -67,13 +77,13 @@ export function* judgeLifetime(
   written: TestResult<SharedCacheKind>,
 ): Judging<TestResult<SharedCacheKind>> {
   if (written.code === 'key-nowhere') return yield* unlessExpired(ctx, node, written);
-  if (written.status !== 'pass' || probedNodes(ctx.cluster).length < 3) return written;
+  if (written.status !== 'pass' || probedNodes(ctx.cluster).length <= MIN_AGREEING_NODES) return written;
   const lifetimeByNode = yield* lifetimes(ctx, undefined);
   const lifetime = lifetimeByNode.get(node);
   const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
   const usual = Math.max(0, ...otherTtls);
   const agreeing = otherTtls.filter((otherTtl) => otherTtl >= SAME_TTL_RATIO * usual).length;
-  const doOthersAgree = agreeing >= 2 && agreeing * 2 > otherTtls.length;
+  const doOthersAgree = agreeing >= MIN_AGREEING_NODES && agreeing * 2 > otherTtls.length;
   if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return written;
   const ttl = lifetime.remaining;
   const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;

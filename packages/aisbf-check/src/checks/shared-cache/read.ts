@@ -13,8 +13,11 @@ import { chatResult, completionOf } from '../scenarios/chat-result.js';
 import type { SharedCacheKind } from './kind.js';
 import { type CacheWriteAttempt, type CacheWriteResult, judgeCacheWrite } from './write.js';
 
+// The read test of the shared cache: one node (the writer) has cached a chat, and another node must serve the same chat from the cache.
+
 /** Runs the write test on every node, and returns the results by node. */
 export const allWritten = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, CacheWriteResult>> {
     const written = probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, CacheWriteResult]> {
@@ -37,8 +40,11 @@ const ROUNDING_MS = 500;
 /** Whether the entry's TTL may have run out before the reader responded. */
 function* mayHaveExpired(entry: CacheWriteAttempt, read: HttpRequest): Judging<boolean> {
   const ttl = ttlOf(entry) ?? TTL_KEY_MISSING;
-  const [seen, repeated] = [yield* observe(entry.bracket), yield* observe(read)];
-  return ttl >= 0 && repeated.atMs + repeated.durationMs >= seen.atMs + 1000 * ttl - ROUNDING_MS;
+  // `entry.bracket` is the probe that sent the writer's chat and then read the TTL.
+  const ttlLookup = yield* observe(entry.bracket);
+  const repeated = yield* observe(read);
+  const earliestExpiryMs = ttlLookup.atMs + 1000 * ttl - ROUNDING_MS;
+  return ttl >= 0 && repeated.atMs + repeated.durationMs >= earliestExpiryMs;
 }
 
 /** Sends the writer's exact prompt through another node, and judges whether that node serves the writer's completion. */
@@ -49,11 +55,13 @@ export function* judgeRepetition(
   entry: CacheWriteAttempt,
 ): Judging<TestResult<SharedCacheKind>> {
   const data = { writer };
+  // The provider's endpoint is part of the cache key. `entry.writer` holds the identity and model of the cached chat.
   const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, entry.writer));
   if (endpoint.kind === 'value' && endpoint.value.value !== entry.endpoint) {
     const reason = `${node} and ${writer} have different endpoints, so they share no entry of that provider`;
     return unknown('inconclusive', reason, endpoint.value.evidence, { ...data, because: 'endpoint-differs' });
   }
+  // Copy the settings with which the runner protects providers. `sentinel` names a group of chats that are sent one at a time.
   const { providers, sentinel } = entry.chat.chat ?? {};
   const group = sentinel === undefined ? {} : { sentinel };
   const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, ...group, promptOf: toNode(writer) });
@@ -61,16 +69,20 @@ export function* judgeRepetition(
   const chat = yield* chatResult(ctx, request);
   if (chat.code === 'no-answer' || chat.status === 'not-evaluated') return chat;
   const evidence = [request.key, entry.chat.key];
-  const written = yield* completionOf(entry.chat);
-  const read = yield* completionOf(request);
-  if (written === undefined || read === undefined)
+  const writersCompletion = yield* completionOf(entry.chat);
+  const readersCompletion = yield* completionOf(request);
+  if (writersCompletion === undefined || readersCompletion === undefined)
     return unknown('inconclusive', `the repeated chat through ${node} did not complete: ${chat.reason}`, evidence, {
       ...data,
       because: 'chat-not-completed',
       chat: chat.code,
     });
   // Some providers derive the id from the current second, so the text must match too.
-  if (written.id !== undefined && written.id === read.id && written.text === read.text)
+  if (
+    writersCompletion.id !== undefined &&
+    writersCompletion.id === readersCompletion.id &&
+    writersCompletion.text === readersCompletion.text
+  )
     return pass(`${node} serves the completion that ${writer} cached`, evidence, data);
   if (yield* mayHaveExpired(entry, request))
     return notApplicable('inconclusive', `the entry of ${writer} expired before ${node} could read it`, evidence, {

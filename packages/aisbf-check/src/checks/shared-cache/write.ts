@@ -23,6 +23,9 @@ import { queryRedis } from '../scenarios/redis.js';
 import type { SharedCacheKind } from './kind.js';
 import { writersOf } from './writers.js';
 
+// The write test of the shared cache: a chat through a node must leave an entry in Redis. A "writer" is the identity and model of such a
+// chat. A "bracket" is the compound probe that sends the chat and then looks up its key.
+
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
   readonly writer: CachedModel;
@@ -72,7 +75,7 @@ function judgeTtl(redis: RedisTarget, node: string, ttl: number, evidence: reado
   return pass(`a chat through ${node} is cached under ${redis.responsePrefix} for ${ttl} s`, evidence, { ttl });
 }
 
-/** Looks for the entry under the default prefix and the neighbours' prefixes. It is the fallback if Redis has too many keys to scan. */
+/** Looks for the entry under the default prefix and those of other environments. It is the fallback if Redis has too many keys to scan. */
 function* findUnderKnownPrefixes(ctx: CheckContext, redis: RedisTarget, key: string): Judging<string | undefined> {
   const knownPrefixes = [
     ctx.contract.defaultResponsePrefix,
@@ -98,12 +101,14 @@ function* judgeAbsent(
   const evidence = [bracket.key, chat.key, scan.key];
   const expectedPrefix = redis.responsePrefix;
   const keyUnderPrefix = keys.find((one) => one.startsWith(expectedPrefix));
-  const ttlResponse =
-    keyUnderPrefix === undefined ? undefined : yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
-  const ttl = ttlResponse?.kind === 'value' ? ttlResponse.value.ttl : undefined;
-  if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
+  if (keyUnderPrefix !== undefined) {
+    const ttlResponse = yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
+    const ttl = ttlResponse.kind === 'value' ? ttlResponse.value.ttl : undefined;
+    if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
+  }
   const elsewhere = keys.find((one) => !one.startsWith(expectedPrefix));
   if (elsewhere !== undefined) {
+    // After its prefix, every cache key begins with `endpoint:`.
     const foundUnder = elsewhere.split('endpoint:')[0] ?? '';
     const isDefault = foundUnder === ctx.contract.defaultResponsePrefix;
     const reason = `a chat through ${node} is cached under ${foundUnder} instead of ${expectedPrefix}`;
@@ -123,6 +128,7 @@ function* judgeAbsent(
   return fail('key-nowhere', `a chat through ${node} left no entry in the declared Redis`, evidence, { expectedPrefix });
 }
 
+/** Evaluates the entry that a chat left: the chat must have completed, and the entry must exist with an acceptable TTL. */
 function* judgeEntry(
   ctx: CheckContext,
   redis: RedisTarget,
@@ -142,7 +148,8 @@ function* judgeEntry(
     });
   const ttl = ttlOf(attempted);
   if (ttl === undefined) return whyNoTtl(attempted);
-  return ttl === TTL_KEY_MISSING ? yield* judgeAbsent(ctx, redis, node, attempted) : judgeTtl(redis, node, ttl, evidence);
+  if (ttl === TTL_KEY_MISSING) return yield* judgeAbsent(ctx, redis, node, attempted);
+  return judgeTtl(redis, node, ttl, evidence);
 }
 
 /** The result of the write test on one node. */
@@ -166,6 +173,7 @@ function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]
   return verdict.status === 'pass' ? { verdict, entry, untried } : { verdict, untried };
 }
 
+/** Like {@link write}, but returns the result instead of ending the test case early. */
 function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
   const written = yield* attempt(write(ctx, node, writers));
   return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
@@ -179,6 +187,7 @@ const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'k
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
     return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);

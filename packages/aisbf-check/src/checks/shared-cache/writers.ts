@@ -1,3 +1,4 @@
+import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { CheckContext } from '../core/check.js';
 import { completingRoutes, identityOf } from '../core/nodes.js';
@@ -7,8 +8,13 @@ import type { CachedModel } from '../scenarios/cache-endpoint.js';
 /** The maximum number of routes to try on a node before its cache test is inconclusive. */
 export const MAX_WRITERS = 3;
 
-const kindRank = (model: ModelRef): number =>
-  model.kind === 'provider' ? 0 : model.kind === 'user-provider' ? 1 : harmKind(model) === 'rotation' ? 2 : 3;
+/** Ranks a model for sorting: providers first, then a user's own providers, rotations, and autoselects. */
+function kindRank(model: ModelRef): number {
+  if (model.kind === 'provider') return 0;
+  if (model.kind === 'user-provider') return 1;
+  const isRotation = harmKind(model) === 'rotation';
+  return isRotation ? 2 : 3;
+}
 
 /** Returns the chats ("writers") that can put an entry into the response cache: one identity for each declared route, direct routes first. */
 export function writersOf(ctx: CheckContext): readonly CachedModel[] {
@@ -16,7 +22,9 @@ export function writersOf(ctx: CheckContext): readonly CachedModel[] {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined) return [];
     const identities = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []);
-    const identity = identities.find((one) => ctx.contract.chatTarget(model, one) !== undefined && ctx.contract.serves(model, one));
+    const canCallModel = (caller: Identity): boolean =>
+      ctx.contract.chatTarget(model, caller) !== undefined && ctx.contract.serves(model, caller);
+    const identity = identities.find(canCallModel);
     return identity === undefined ? [] : [{ identity, model }];
   });
   return writers.toSorted((a, b) => kindRank(a.model) - kindRank(b.model)).slice(0, MAX_WRITERS);

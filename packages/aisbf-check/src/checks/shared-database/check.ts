@@ -19,6 +19,9 @@ import { judgeSchema } from './schema.js';
 import { proveByUsageRow } from './usage-proof.js';
 import { judgeVisible } from './visible.js';
 
+// Checks that every node uses the MySQL database of the cluster file. The proof is a canary row (a token that this run inserts, which needs
+// the permission `mutates`) or the usage row that a chat writes (which needs the permission `spends`).
+
 const CHECK = 'shared-database';
 
 /** Returns the permissions that would each allow a proof with this cluster file. Reading alone cannot tell a database from its copy. */
@@ -27,10 +30,11 @@ const provingEffects = (ctx: CheckContext): readonly Effect[] => [
   ...(completionRoute(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
-/** Returns the failure that the read-only test found, if any. */
+/** Returns the failure of the read-only test, if any. That test finds out whether the node knows an existing token. */
 function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
   if (known.kind === 'ended') return known.verdict;
-  if (known.value.value) return undefined;
+  const { value: knowsToken } = known.value;
+  if (knowsToken) return undefined;
   const reason = `${node} does not know a token that the declared database holds as active`;
   return fail('token-unknown', reason, known.value.evidence, { rung: 'read' });
 }
@@ -46,6 +50,7 @@ function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
   return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow: notAllowed.join(' or ') });
 }
 
+/** Whether the database dropped the connection. */
 const isDropped = ({ code, data }: TestResult): boolean =>
   code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
 
@@ -57,26 +62,28 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedD
   if (isAuthenticationOff(ctx.cluster))
     return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
   const known = yield* attempt(knowsActiveToken(ctx, node));
-  const withKnown = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
+  const withTokenKnowledge = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
     known.kind === 'value' ? withData(result, { knowsDeclaredToken: known.value.value }) : result;
   const immediate = yield* proveByCanaryRow(ctx, node);
-  // A node that does not know an existing token either is on another database, and not on a lagging replica.
-  const mayBeLate = immediate?.code === 'row-not-seen' && !(known.kind === 'value' && !known.value.value);
-  const canary = (mayBeLate ? yield* proveByLateRow(ctx, node) : undefined) ?? immediate;
+  // A node that misses the new row may read from a lagging replica. If it misses an existing token too, it is on another database.
+  const missesExistingToken = known.kind === 'value' && !known.value.value;
+  const mayBeLate = immediate?.code === 'row-not-seen' && !missesExistingToken;
+  const late = mayBeLate ? yield* proveByLateRow(ctx, node) : undefined;
+  const canary = late ?? immediate;
   // A canary row that vanished proves nothing, and must not hide a failure of the read-only test.
   if (canary?.code === 'row-vanished' && known.kind === 'value') return failureByReading(known, node) ?? canary;
-  if (canary !== undefined && canary.status !== 'unknown') return withKnown(canary);
+  if (canary !== undefined && canary.status !== 'unknown') return withTokenKnowledge(canary);
   const readFailure = failureByReading(known, node);
   if (readFailure?.status === 'fail') return readFailure;
   const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
   const usage = needsUsage ? yield* proveByUsageRow(ctx, node) : undefined;
   // A database that has just dropped this run's write may have dropped the node's write as well.
   if (usage?.code === 'usage-not-written' && canary !== undefined && isDropped(canary)) return canary;
-  // The weaker proof must not hide that the database denied the permission for the stronger one.
+  // A usage row must not hide that the database denied the permission to insert the canary row.
   if (canary?.code === 'store-access' && usage?.status !== 'fail') return canary;
   const results = [usage, canary, readFailure].filter((result) => result !== undefined);
   const best = results.find(({ status }) => status === 'pass' || status === 'fail') ?? results[0];
-  return best === undefined ? unprovenResult(ctx, node) : withKnown(best);
+  return best === undefined ? unprovenResult(ctx, node) : withTokenKnowledge(best);
 }
 
 export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
@@ -91,6 +98,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
     return effectSets.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : effectSets;
   },
+  // The test cases: one for each node, one for the schema, and one for the schemas that the nodes' account can see.
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),
     { check: CHECK, part: 'schema' },
@@ -103,11 +111,12 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
       return { requests: 1 + tables + ctx.contract.inventoryQueries.length, completions: 0 };
     }
     const users = userIdentities(ctx.cluster).length;
-    const bracket = 4 + probedNodes(ctx.cluster).length;
-    const usage = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
+    const requestsPerCanary = 4 + probedNodes(ctx.cluster).length;
+    const usageChats = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
+    // A usage chat takes 3 requests: a count of the rows, the chat, and another count.
     return {
-      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * bracket + maxLateRowRequests(ctx) : 0) + usage * 3,
-      completions: usage,
+      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0) + usageChats * 3,
+      completions: usageChats,
     };
   },
   worstCaseParts(testCase, ctx) {

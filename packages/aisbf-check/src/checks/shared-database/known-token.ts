@@ -12,12 +12,14 @@ import { countOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
+// The read-only test of a node's database: the node must know a user token that the declared database holds.
+
 /** Builds the query that counts the active rows with an identity's token: 0 or 1. */
 export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRequest {
-  const hasFlag = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
+  const usersHaveActiveColumn = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
   return sqlRequest({
     title: `whether the database holds the token of ${identity.id} as active`,
-    sql: `SELECT COUNT(*) AS n FROM user_api_tokens t JOIN users u ON u.id = t.user_id WHERE t.token = ? AND t.is_active = 1${hasFlag ? ' AND u.is_active = 1' : ''}`,
+    sql: `SELECT COUNT(*) AS n FROM user_api_tokens t JOIN users u ON u.id = t.user_id WHERE t.token = ? AND t.is_active = 1${usersHaveActiveColumn ? ' AND u.is_active = 1' : ''}`,
     params: [{ tokenOf: identity.id }],
     factors: { identity: identity.id },
   });
@@ -25,6 +27,7 @@ export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRe
 
 /** Returns the first user identity whose token is active in the declared database. Ends the test case if there is none. */
 const activeIdentity = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<Reading<Identity>> {
     const users = userIdentities(ctx.cluster);
@@ -33,8 +36,9 @@ const activeIdentity = shared(
     for (const [index, { question: request, outcome }] of observations.entries()) {
       const result = withoutResponse(request, outcome);
       if (result?.code === 'store-unreachable' || result?.code === 'store-access') end(result);
-      const value = users[index];
-      if (value !== undefined && (countOf(outcome) ?? 0) > 0) return { value, evidence: [request.key] };
+      const user = users[index];
+      const isActive = (countOf(outcome) ?? 0) > 0;
+      if (user !== undefined && isActive) return { value: user, evidence: [request.key] };
     }
     return end(needMissing('a user identity that the database holds', 'no declared user token is an active row of the declared database'));
   },
@@ -48,6 +52,7 @@ export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Read
   const { refusal } = reading;
   const { status } = http;
   const evidence = [request.key, ...active.evidence];
+  // The request goes to a path that user tokens may not use. The node refuses either way, but its message shows whether it knows the token.
   if (refusal === 'user-token-on-global-path') return { value: true, evidence };
   if (refusal === 'unknown-token') return { value: false, evidence };
   if (status >= 200 && status < 300)
@@ -58,5 +63,6 @@ export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Read
       }),
     );
   const code = status === 403 || status === 401 ? 'garbage' : 'unexpected-status';
+  // `rung` records which of the database tests decided.
   return end(fail(code, `${node} returns ${status} to a user token`, evidence, { rung: 'read', status, expected: 403 }));
 }

@@ -7,7 +7,7 @@ import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/conver
 import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-lifecycle.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** If the check `revocation` may run, its token changes are reused, so that nothing more is sent. */
+/** Returns the changes to make to a test token. If the check `revocation` may run, its changes are reused, so that nothing more is sent. */
 const changesFor = (ctx: CheckContext): readonly ChangeName[] => (whyChangesAreForbidden(ctx) === undefined ? changeNames : ['added']);
 
 /** Returns the maximum number of requests that polling one node takes. */
@@ -18,13 +18,16 @@ export const maxLateRowRequests = (ctx: CheckContext): number => changesFor(ctx)
  * a new token within the declared time, otherwise undefined.
  */
 export function* proveByLateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
-  const series = yield* watchedToken(ctx, changesFor(ctx));
-  if (series === undefined) return undefined;
-  const { outcome } = yield* observe(series);
+  // This probe inserts a token and polls every node until the node knows it.
+  const pollingProbe = yield* watchedToken(ctx, changesFor(ctx));
+  if (pollingProbe === undefined) return undefined;
+  const { outcome } = yield* observe(pollingProbe);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;
   const added = outcome.answer.changes.find(({ name }) => name === 'added');
-  const shownMs = added?.watched.find((one) => one.node === node)?.shown?.cameMs;
+  const nodePolling = added?.watched.find((polling) => polling.node === node);
+  const shownMs = nodePolling?.shown?.cameMs;
   if (shownMs === undefined) return undefined;
   const reason = `${node} knows a new row of the declared database after ${(shownMs / 1000).toFixed(1)} s`;
-  return pass(reason, [series.key], { rung: 'mutates', shownMs });
+  // `rung` records that a test which writes to the database decided.
+  return pass(reason, [pollingProbe.key], { rung: 'mutates', shownMs });
 }

@@ -9,6 +9,7 @@ import { sqlRequest } from '../probes/sql.js';
 import { columnsRequest, missingColumns } from '../scenarios/columns.js';
 import type { SharedDatabaseKind } from './kind.js';
 
+/** Builds the queries that list the contents of the database. */
 export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
   ctx.contract.inventoryQueries.map(({ id, sql }) => sqlRequest({ title: `inventory ${id}`, sql }));
 
@@ -32,7 +33,10 @@ export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDataba
     const descriptions = Object.entries(missing).map(([table, names]) => `${table}(${names.join(', ')})`);
     return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columns.key], { missing });
   }
-  const result = worst([...observations.flatMap((one) => failureOf(one) ?? []), ...(found?.hidden.map((one) => one.verdict) ?? [])]);
+  const queryFailures = observations.flatMap((observation) => failureOf(observation) ?? []);
+  // A hidden column is one that the database account may not read.
+  const accessFailures = found?.hidden.map(({ verdict }) => verdict) ?? [];
+  const result = worst([...queryFailures, ...accessFailures]);
   if (result !== undefined) return result;
   if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columns.key], { query: columns.sql });
   const evidence = observations.map(({ question: request }) => request.key);

@@ -11,6 +11,7 @@ import type { SharedDatabaseKind } from './kind.js';
 export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const probe = usageProbe(ctx, node);
   if (probe === undefined) return undefined;
+  // The bracket is one compound probe: it counts the usage rows, sends the chat, and counts them again.
   const { chat, bracket } = probe;
   const { outcome } = yield* observe(bracket);
   const noResponse = withoutResponse(bracket, outcome);
@@ -23,6 +24,7 @@ export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestR
     return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
       chat: completion.code,
     });
+  // `risen` is the number of rows that the chat added. `rung` records that this test, which spends a completion, decided.
   const risen = risenBy(outcome);
   if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
   const data = { rung: 'spends' as const, risen };

@@ -7,7 +7,7 @@ import { withoutResponse } from '../core/without-response.js';
 import { sqlRequest } from '../probes/sql.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** Builds the query for the AISBF schemas that are visible with the nodes' grants. */
+/** Builds the query for the AISBF schemas that the nodes' MySQL account can see. A schema is AISBF's if it has the table `markTable`. */
 export const visibleRequest = (ctx: CheckContext): SqlRequest =>
   sqlRequest({
     title: "AISBF schemas that the nodes' account may see",
@@ -23,15 +23,16 @@ export const visibleRequest = (ctx: CheckContext): SqlRequest =>
 export function* judgeVisible(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
   const { question: request, outcome } = yield* observe(visibleRequest(ctx));
   const evidence = [request.key];
-  const result = withoutResponse(request, outcome);
-  if (result !== undefined) return result;
+  const noResponseResult = withoutResponse(request, outcome);
+  if (noResponseResult !== undefined) return noResponseResult;
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   const schemas = rows.map(({ s }) => String(s)).toSorted();
   if (schemas.length > 1) {
     const reason = `the nodes' account may see ${schemas.length} AISBF schemas: ${schemas.join(', ')}`;
     return fail('schema-visible-twice', reason, evidence, { schemas });
   }
-  const [only] = schemas;
-  if (only === undefined) return unknown('inconclusive', "the nodes' account sees no AISBF schema", evidence, { because: 'no-schema' });
-  return pass(`the nodes' account sees one AISBF schema, ${only}`, evidence, { schemas });
+  const [onlySchema] = schemas;
+  if (onlySchema === undefined)
+    return unknown('inconclusive', "the nodes' account sees no AISBF schema", evidence, { because: 'no-schema' });
+  return pass(`the nodes' account sees one AISBF schema, ${onlySchema}`, evidence, { schemas });
 }

@@ -13,17 +13,21 @@ import { noneDeclared } from '../core/declare.js';
 import { notEvaluated } from '../core/results.js';
 import { destinationOf } from '../scenarios/route-chat.js';
 
+// A spec is a test that the user writes in YAML: requests and their expected responses.
+
+/** Returns the spec of a test case with its identity and destination, or undefined if the cluster has no such spec. */
 function testOf(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const spec = specOf(ctx.cluster, testCase);
   return spec && { ctx, spec, identity: testCase.identity ?? NOBODY, origin: destinationOf(testCase) };
 }
 
-/** Returns undefined if the test is skipped, and so sends nothing. */
+/** Returns the test of a test case, or undefined if the test is skipped and so sends nothing. */
 export function runnableTest(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const test = testOf(ctx, testCase);
   return test === undefined || whyNotRun(ctx, test.spec, test.identity) !== undefined ? undefined : test;
 }
 
+/** Returns an upper bound of what a test case sends, in parts that test cases may share. */
 function worstCaseParts(testCase: TestCase, ctx: CheckContext): readonly CostPart[] {
   const test = runnableTest(ctx, testCase);
   return test === undefined ? [] : maxCostParts(test);
@@ -37,10 +41,14 @@ export const specs: Check<SpecResultKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: ({ cluster }) => ((cluster.specs ?? []).length === 0 ? noneDeclared('specs') : undefined),
-  // Each spec has its own side effects, and its result says which permission it lacks.
+  // The check as a whole needs no permission. A spec that lacks one says so in its own result.
   needs: () => [[]],
+  // The test cases. The `part` of each is the name of its spec.
   cells: (ctx) => (ctx.cluster.specs ?? []).flatMap((spec) => testCasesOf(ctx, spec)),
-  worstCase: (testCase, ctx) => costCounter()(worstCaseParts(testCase, ctx)),
+  worstCase(testCase, ctx) {
+    const addUp = costCounter();
+    return addUp(worstCaseParts(testCase, ctx));
+  },
   worstCaseParts,
   *judge(testCase, ctx) {
     const test = testOf(ctx, testCase);

@@ -20,12 +20,16 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
     if (cluster.rateLimit === undefined) return noneDeclared('rateLimit');
     return probedNodes(cluster).length < 2 ? 'with one node both ways of counting are the same' : undefined;
   },
+  // The test uses up the limit, so it needs the permission `spends`.
   needs: () => [['spends']],
+  // There is one test case for the whole cluster.
   cells: () => [{ check: CHECK, part: 'counted' }],
   worstCase(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return { requests: 0, completions: 0 };
+    // The first requests are spread over all nodes. Then either one node is taken over the limit, or each node gets one more request.
     const followUps = Math.max(exhaustingRequests(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
+    // `CONNECTIONS.most` further requests may be needed to count the workers of a node.
     return { requests: spreadRequests(ctx, rateLimit).length + followUps + CONNECTIONS.most, completions: 0 };
   },
   *judge(_testCase, ctx) {

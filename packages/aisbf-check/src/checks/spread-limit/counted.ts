@@ -12,15 +12,17 @@ export interface CountedRequest {
   readonly key: string;
   readonly node: string;
   readonly isRejected: boolean;
+  /** When the request was sent. */
   readonly atMs: number;
   /** When the response arrived. */
   readonly doneMs: number;
-  /** The `Retry-After` of a rejection, in seconds. */
+  /** The `Retry-After` of a rejection, in seconds. NaN if the response has no such header. */
   readonly retryAfter: number;
 }
 
 /** Whether the node served the request normally, which means that it was counted. */
 function isServed(ctx: CheckContext, { identity: { username } }: RateLimit, { status, json }: ResponseView): boolean {
+  // A user's token is sent to a user path, and a global token to the listing of rotations.
   if (username !== undefined) return status === ctx.contract.userProbe(username).accepted && json !== undefined;
   return status === 200 && ctx.contract.endpoints.rotations.schema.safeParse(json).success;
 }

@@ -10,6 +10,8 @@ import { confirmingRequests, exhaustingRequests, spreadRequests } from './reques
 
 /** The tolerance for `Retry-After`, which is rounded up to whole seconds and may be 1 second higher still. */
 const ROUNDING_S = 2;
+/** A result refers to at most this many requests. */
+const MAX_EVIDENCE = 20;
 
 /** The reasons for a mismatch, by how the limit is really counted. */
 const MISMATCH_REASONS = {
@@ -21,6 +23,7 @@ const rejectedOf = (requests: readonly CountedRequest[]): readonly CountedReques
 
 const nodesOf = (requests: readonly CountedRequest[]): readonly string[] => [...new Set(requests.map(({ node }) => node))];
 
+/** Counts the rejected requests (`refused`) and all requests (`of`) of each node. */
 const byNode = (requests: readonly CountedRequest[]): SpreadLimitKind['data']['byNode'] =>
   Object.fromEntries(
     nodesOf(requests).map((node) => {
@@ -35,7 +38,10 @@ const byNode = (requests: readonly CountedRequest[]): SpreadLimitKind['data']['b
  */
 function wasUsedBefore({ windowSeconds }: RateLimit, requests: readonly CountedRequest[]): boolean {
   const began = Math.min(...requests.map(({ atMs }) => atMs));
-  return rejectedOf(requests).some(({ retryAfter, doneMs }) => retryAfter < windowSeconds - (doneMs - began) / 1000 - ROUNDING_S);
+  return rejectedOf(requests).some(({ retryAfter, doneMs }) => {
+    const expectedRetryAfter = windowSeconds - (doneMs - began) / 1000;
+    return retryAfter < expectedRetryAfter - ROUNDING_S;
+  });
 }
 
 /** Milliseconds from the first request to the last. */
@@ -52,10 +58,11 @@ export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestRe
   const { requests, windowSeconds, counted: declared } = limit;
   const spreadPhase = yield* sendCounted(ctx, limit, spreadRequests(ctx, limit));
   const rejectedInSpread = rejectedOf(spreadPhase);
-  const followUp = yield* sendCounted(ctx, limit, (rejectedInSpread.length > 0 ? confirmingRequests : exhaustingRequests)(ctx, limit));
+  const followUpRequests = rejectedInSpread.length > 0 ? confirmingRequests(ctx, limit) : exhaustingRequests(ctx, limit);
+  const followUp = yield* sendCounted(ctx, limit, followUpRequests);
   const rejectedInFollowUp = rejectedOf(followUp);
   const all = [...spreadPhase, ...followUp];
-  const evidence = [...rejectedInSpread, ...all].slice(0, 20).map(({ key }) => key);
+  const evidence = [...rejectedInSpread, ...all].slice(0, MAX_EVIDENCE).map(({ key }) => key);
   const data = {
     declared,
     requests,
@@ -74,6 +81,7 @@ export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestRe
       ...data,
       because: 'used-before',
     });
+  // The declared limit rejects only the one request too many and, if the count is shared, every request after it. Other rejections are early.
   const isTighter =
     rejectedInSpread.length === 0
       ? rejectedInFollowUp.length > 1

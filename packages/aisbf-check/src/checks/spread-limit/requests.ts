@@ -5,12 +5,16 @@ import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { toNode } from '../probes/http.js';
 
+// Builds the requests that test whether a client's rate limit is counted per node or across the cluster.
+
+/** The token of the identity that is reserved for testing the rate limit. */
 const AS_LIMITED: Bearer = { kind: 'rate-limit' };
 
 /** Returns the cheapest path that counts towards the limit: a user path that lists nothing, or a listing that any global token may read. */
 const pathFor = (ctx: CheckContext, { identity: { username } }: RateLimit): string =>
   username === undefined ? ctx.contract.endpoints.rotations.path : ctx.contract.userProbe(username).path;
 
+/** Builds one request that counts towards the limit. `nth` is a label that makes its key unique, because equal requests are sent only once. */
 function request(ctx: CheckContext, limit: RateLimit, node: string, nth: string): HttpRequest {
   const parts = { to: toNode(node), bearer: AS_LIMITED, method: 'GET' as const, path: pathFor(ctx, limit) };
   const factors = { node, entry: 'direct' as const };
@@ -20,6 +24,7 @@ function request(ctx: CheckContext, limit: RateLimit, node: string, nth: string)
 /** Returns how many of `count` requests the nth node gets in a round robin. */
 const shareOf = (count: number, nodes: number, nth: number): number => Math.ceil((count - nth) / nodes);
 
+/** Builds the requests of one node from index `from` up to, but excluding, index `to`. */
 const requestRange = (ctx: CheckContext, limit: RateLimit, node: string, from: number, to: number): readonly HttpRequest[] =>
   Array.from({ length: Math.max(0, to - from) }, (_, index) => request(ctx, limit, node, `${from + index + 1}. of its own`));
 
@@ -39,5 +44,7 @@ export const confirmingRequests = (ctx: CheckContext, limit: RateLimit): readonl
 export const exhaustingRequests = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
   const nodes = nodesOf(ctx);
   const [first = ''] = nodes;
-  return requestRange(ctx, limit, first, shareOf(limit.requests + 1, nodes.length, 0), limit.requests + 1);
+  const total = limit.requests + 1;
+  const alreadySent = shareOf(total, nodes.length, 0);
+  return requestRange(ctx, limit, first, alreadySent, total);
 };

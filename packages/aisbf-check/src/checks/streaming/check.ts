@@ -9,7 +9,7 @@ import { streamPairs } from './pairs.js';
 import { MAX_TRIES } from './streams.js';
 
 const CHECK = 'streaming';
-/** The assumed maximum number of members of a rotation. Each gets a direct control chat before the stream. */
+/** The assumed maximum number of providers in a rotation. Before the stream, a direct chat tests each of them. */
 const MAX_MEMBERS = 16;
 
 /** Streams a chat over each suitable route, and checks that its chunks are complete and that no proxy buffers them. */
@@ -26,6 +26,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
       : undefined;
   },
   needs: () => [['spends']],
+  // The test cases: each pair of route and identity on each node, and through the balancer (`cluster.entry`) if there is one.
   cells(ctx) {
     const pairs = streamPairs(ctx).map((pair) => ({ check: CHECK, ...pair }));
     const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
@@ -33,10 +34,15 @@ export const streaming: Check<StreamingKind> = defineCheck({
   },
   worstCase(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
-    const kind = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === testCase.route)?.model ?? '')?.kind;
-    const nodes = testCase.node === undefined ? probedNodes(ctx.cluster).length : 1;
-    const perNode = 1 + (kind === 'provider' ? 1 : MAX_MEMBERS);
-    const completions = perNode * nodes + (testCase.node === undefined ? MAX_TRIES : MAX_TRIES - 1);
+    const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+    const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
+    const isThroughBalancer = testCase.node === undefined;
+    // A stream through the balancer is first sent to every node.
+    const nodes = isThroughBalancer ? probedNodes(ctx.cluster).length : 1;
+    const directChats = modelKind === 'provider' ? 1 : MAX_MEMBERS;
+    const chatsPerNode = 1 + directChats;
+    const furtherStreams = isThroughBalancer ? MAX_TRIES : MAX_TRIES - 1;
+    const completions = chatsPerNode * nodes + furtherStreams;
     return { requests: completions + probedNodes(ctx.cluster).length * readsBeforeChat(ctx), completions };
   },
   worstCaseParts: (testCase, ctx) => withSharedReads(streaming.worstCase(testCase, ctx), testCase, ctx),

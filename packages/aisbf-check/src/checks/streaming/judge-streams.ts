@@ -22,6 +22,9 @@ import type { StreamingKind } from './kind.js';
 import { asStream, balancerStreams, nodeStreams, spreadsOn } from './streams.js';
 import type { StreamTiming } from './timing.js';
 
+// Evaluates one test case of the check `streaming`. Its `Subject` is a route with the chat that calls it. A test case without a node goes
+// through the balancer.
+
 type Result = TestResult<StreamingKind>;
 
 /** These failures are attributed to streaming if the same chat completes without it. */
@@ -31,32 +34,34 @@ const GENERAL_ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
 
 /** Whether any request of the run that is not a stream got a 5xx from a node or a proxy. */
 const doOtherRequestsFail = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (_ctx, _: undefined): Judging<boolean> {
-    return httpExchanges((yield* afterAll()).all()).some(
-      ({ request, reading: { status = 500, author } }) =>
-        request.chat?.stream !== true && status >= 500 && author !== 'provider' && author !== 'unknown',
-    );
+    const responses = yield* afterAll();
+    return httpExchanges(responses.all()).some(({ request, reading: { status = 500, author } }) => {
+      const isFromNodeOrProxy = author !== 'provider' && author !== 'unknown';
+      return request.chat?.stream !== true && status >= 500 && isFromNodeOrProxy;
+    });
   },
 );
 
-const isDeclared = (ctx: CheckContext, { route }: TestCase): boolean =>
+const declaresStreaming = (ctx: CheckContext, { route }: TestCase): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.streaming === true);
 
-/** Turns a result into "not evaluated" for lack of `need`. A result about a missing key stays, because it already says what to add. */
+/** Turns a result into "not evaluated" for lack of `need`. A result about a key that the cluster file lacks stays, as it says what to add. */
 const asMissingNeed = (result: Result, need: string): Result =>
   isUndeclared(result) ? result : needMissing(need, result.reason, result.evidence);
 
-/** A slower route is streamed only if it declares streaming: up to 3 streams would each take as long again, and may block the node. */
+/** A route whose plain chat takes longer is streamed only if it declares streaming: each of up to 3 streams would take as long again. */
 const MAX_UNDECLARED_CHAT_MS = 10_000;
 
 /** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
 function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Subject): Judging<Result | undefined> {
-  if (!isDeclared(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
+  if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
     return undeclared('global', 'no global identity is declared');
   const risk = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
   if (risk.kind === 'ended') return asMissingNeed(risk.verdict, "a node's list of providers");
-  if (isDeclared(ctx, testCase)) return risk.value;
+  if (declaresStreaming(ctx, testCase)) return risk.value;
   if (risk.value !== undefined) return notApplicable('not-declared', risk.value.reason);
   const tookMs = (yield* plainChatOf(ctx, testCase, chat))?.durationMs ?? 0;
   if (tookMs <= MAX_UNDECLARED_CHAT_MS) return undefined;
@@ -67,18 +72,20 @@ function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }:
 function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
   const nodes = nodesBehind(ctx, destinationOf(testCase));
   const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
-  const completed = sent.flatMap((one) => (one.kind === 'value' && one.value.meaning?.code === 'completed' ? one.value.question : []));
+  const attempts = sent.filter((outcome) => outcome.kind === 'value').map(({ value }) => value);
+  const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question: request }) => request);
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
 
-/** Judges a stream that did not complete. It fails here only if streaming is the cause. Otherwise `route-matrix` reports the chat. */
+/** Evaluates a stream that did not complete. It fails here only if streaming is the cause. Otherwise the check `route-matrix` reports it. */
 function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
   if (result.status !== 'fail') return result;
 
   const isCausedByStreaming =
     STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
-  if (isCausedByStreaming && !isDeclared(ctx, testCase)) {
+  if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
     if (testCase.node !== undefined) return result;
+    // The balancer fails only if the same stream completed on every node. `spreadsOn` has an entry for each node where it did.
     const completing = yield* spreadsOn(ctx, chat);
     if (completing.size === probedNodes(ctx.cluster).length) return result;
   }
@@ -109,7 +116,7 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, pro
   if (streams.kind === 'ended') return withData(asMissingNeed(streams.verdict, 'a way to ask for a stream'), providerData);
   const { done, failed } = streams.value;
   // Earlier versions streamed to fewer providers, so their records may lack a stream that no route declares.
-  if (done.length === 0 && failed?.data.because === 'not-asked' && !isDeclared(ctx, testCase))
+  if (done.length === 0 && failed?.data.because === 'not-asked' && !declaresStreaming(ctx, testCase))
     return withData(notApplicable('not-declared', 'the run sent no such stream'), providerData);
   if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, providerData));
   for (const stream of done) {

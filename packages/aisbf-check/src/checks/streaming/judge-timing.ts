@@ -20,6 +20,9 @@ import {
   type StreamTiming,
 } from './timing.js';
 
+// Detects buffering by comparing "spreads": the time between the first and the last chunk of a stream. A buffered stream has a spread near
+// zero. `spreads` maps each node to its spread, and a test case without a node goes through the balancer.
+
 const compare = ({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison =>
   node === undefined ? compareBalancer(spreads, done) : compareNode(node, spreads, done);
 
@@ -35,13 +38,14 @@ const MAX_OTHERS = 2;
  * @param spreads for each node, the time between the first and the last chunk of its stream
  */
 function referenceNodes({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): readonly string[] {
-  const unbuffered = [...spreads].flatMap(([other, spread]) => (other !== node && spread >= MIN_UNBUFFERED_SPREAD_MS ? [other] : []));
+  const unbuffered = [...spreads].filter(([other, spread]) => other !== node && spread >= MIN_UNBUFFERED_SPREAD_MS).map(([other]) => other);
   if (node !== undefined) return unbuffered.slice(0, MAX_OTHERS);
   const served = new Set(done.map(({ http }) => http.servedBy?.node));
+  // If the balancer did not name the node of some stream, any node may have served it.
   return served.has(undefined) ? unbuffered : unbuffered.filter((other) => served.has(other));
 }
 
-/** A comparison, with the confirming streams that were not sent. A run that ended before them proves nothing. */
+/** A comparison, with the keys of any confirming streams that were not sent because the run ended first. */
 interface ConfirmedComparison extends Comparison {
   readonly notSent?: readonly string[];
 }
@@ -72,7 +76,8 @@ const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCas
         const chat = asStream(subject);
         const streams = yield* attempt(balancerStreams(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
-        return (yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done)).elsewhereMs === undefined ? [] : [pair.route];
+        const { elsewhereMs } = yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done);
+        return elsewhereMs === undefined ? [] : [pair.route];
       }),
     );
     return routes.flat();
@@ -86,6 +91,7 @@ export function* judgeTiming(
   done: readonly StreamTiming[],
 ): Judging<TestResult<StreamingKind>> {
   const first = yield* comparisonOf(ctx, testCase, chat, done);
+  // `isHeld` means that the streams look buffered. Such a suspicion is confirmed with more streams.
   const confirmed: ConfirmedComparison | undefined = first.isHeld ? yield* confirmComparison(ctx, testCase, chat, done) : first;
   const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? first;
   const evidence = [...done.map(({ question: request }) => request.key), ...notSent];
@@ -111,7 +117,8 @@ export function* judgeTiming(
     const reason = `all chunks arrive within ${spreadMs} ms in ${done.length} streams, but over ${elsewhereMs} ms ${where}`;
     return fail('buffered', reason, evidence, data);
   }
-  if (testCase.node === undefined && elsewhereMs === undefined && !done.some(isSpread)) {
+  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !done.some(isSpread);
+  if (isBalancerUndecided) {
     const others = yield* conclusiveRoutes(ctx, testCase);
     if (others.length > 0)
       return pass(`complete and in order; buffering in the balancer is judged by ${others.join(', ')}`, evidence, data);

@@ -10,10 +10,13 @@ export interface StreamingKind {
     readonly defects: readonly string[];
     /** The number of streams that completed. */
     readonly tries: number;
-    /** The longest stream's number of chunks, time to the first chunk, time from first to last chunk, and longest gap. */
+    /** The number of chunks. This field and the next 3 describe the longest stream. */
     readonly pieces: number;
+    /** The time until the first chunk. */
     readonly firstMs: number;
+    /** The time from the first chunk to the last. */
     readonly spreadMs: number;
+    /** The longest wait between two chunks. */
     readonly maxGapMs: number;
     /** The `spreadMs` of the same stream on other nodes or, for the balancer, directly from the nodes. */
     readonly elsewhereMs: number;

@@ -2,12 +2,16 @@ import type { Route } from '../../cluster-file/cluster.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf } from '../core/nodes.js';
 
+/** The ids of a route and of an identity that streams over it. */
 export interface StreamPair {
   readonly identity: string;
   readonly route: string;
 }
 
-/** Returns the identities that stream over a route: all if it declares streaming, one if it is a direct route that leaves it open, else none. */
+/**
+ * Returns the identities that stream over a route. With `expect.streaming: true`, all of them do. If that key is absent and the route leads
+ * directly to a provider, one does. Otherwise none does.
+ */
 function streamers(ctx: CheckContext, { model, identities, expect }: Route): readonly string[] {
   if (expect.status !== 200) return [];
   if (expect.streaming === true) return identities;

@@ -14,7 +14,12 @@ import type { Subject } from '../scenarios/route-chat.js';
 import { sendThroughBalancer, tryChat } from '../scenarios/send-chat.js';
 import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type StreamTiming, timesOf } from './timing.js';
 
-/** A stream whose chunks arrive all at once is sent up to this many times. A stall of this process causes that occasionally, a buffer always. */
+// Sends streamed chats and measures their "spread": the time from the first chunk to the last. A buffered stream has a spread near zero.
+
+/**
+ * A stream whose chunks arrive all at once is sent up to this many times. A buffering proxy affects every try, whereas a stall of this
+ * process affects only an occasional one.
+ */
 export const MAX_TRIES = 3;
 
 /** Returns the chat of a route as a stream, even if the route does not declare streaming. */
@@ -22,6 +27,7 @@ export const asStream = ({ chat }: Subject): Chat => ({ ...chat, stream: true })
 
 /** The streams of one chat through one destination, each with a unique prompt. */
 export interface Streams {
+  /** The streams that completed. */
   readonly done: readonly StreamTiming[];
   /** The result of the stream that did not complete. No further stream is judged after it. */
   readonly failed?: TestResult<ChatKind>;
@@ -61,7 +67,7 @@ interface ThroughNode {
   readonly chat: Chat;
 }
 
-/** Streams a chat through one node only. The providers that it may reach through other nodes have not been verified. */
+/** Streams a chat through one node, and repeats it while it looks buffered. Other nodes get nothing, as their providers are not verified. */
 export const nodeStreams = shared(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
@@ -71,20 +77,21 @@ export const nodeStreams = shared(
   },
 );
 
+/** Streams a chat through every node, and returns the longest spread of each node that completed a stream. */
 const spreads = shared(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   const streams = yield* together(nodes.map((node) => attempt(nodeStreams(ctx, { node, chat }))));
   return new Map(
     streams.flatMap((stream, index) => {
       const node = nodes[index];
-      return node === undefined || stream.kind === 'ended' || stream.value.done.length === 0
-        ? []
-        : [[node, longestSpreadMs(stream.value.done)] as const];
+      if (node === undefined || stream.kind === 'ended') return [];
+      const { done } = stream.value;
+      return done.length === 0 ? [] : [[node, longestSpreadMs(done)] as const];
     }),
   );
 });
 
-/** Returns each node's longest spread for a chat: the time from the first to the last chunk. Omits nodes without a completed stream. */
+/** Returns each node's longest spread from the streams that were already sent. Omits nodes without a completed stream. */
 export const spreadsOn = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
   withoutSending(ctx, (readOnlyCtx) => spreads(readOnlyCtx, chat));
 
@@ -105,7 +112,8 @@ const steadySpread = shared(
     const { question: request } = yield* tryChat(ctx, { to, chat });
     const { done, failed } = yield* sendStreams(ctx, to, chat, request, () => true);
     const notSent = wasNotSent(failed) ? (failed?.evidence ?? []) : [];
-    if (done.length === 0 || (done.length < MAX_TRIES && notSent.length === 0)) return undefined;
+    const hasFailedStream = done.length < MAX_TRIES && notSent.length === 0;
+    if (done.length === 0 || hasFailedStream) return undefined;
     return { spreadMs: Math.min(...done.map(({ spreadMs }) => spreadMs)), notSent };
   },
 );
@@ -128,5 +136,6 @@ export function* steadySpreadsOn(ctx: CheckContext, chat: Chat, nodes: readonly 
 export const balancerStreams = shared(chatName, function* (ctx, chat: Chat): Judging<Streams> {
   const first = yield* sendThroughBalancer(ctx, chat);
   const direct = yield* spreadsOn(ctx, chat);
-  return yield* sendStreams(ctx, { kind: 'balancer' }, chat, first, (done) => compareBalancer(direct, done).isHeld);
+  const looksBuffered = (done: readonly StreamTiming[]): boolean => compareBalancer(direct, done).isHeld;
+  return yield* sendStreams(ctx, { kind: 'balancer' }, chat, first, looksBuffered);
 });

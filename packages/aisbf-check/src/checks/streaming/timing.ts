@@ -2,6 +2,8 @@ import type { HttpResponse } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
+// Compares the "spread" of streams, which is the time between the first and the last chunk, to find out whether a proxy buffers them.
+
 /** If all chunks of a stream arrive within this many milliseconds, the stream may have been buffered. */
 export const MIN_UNBUFFERED_SPREAD_MS = 50;
 /** An unbuffered stream takes at least this share of the time that the same stream takes elsewhere. */
@@ -9,12 +11,13 @@ const MIN_UNBUFFERED_RATIO = 0.2;
 
 /** The timing of a completed stream. `pieces` is the number of its chunks. */
 export interface StreamTiming {
+  /** The request that was sent. */
   readonly question: HttpRequest;
   readonly http: HttpResponse;
   readonly pieces: number;
   /** The time until the first chunk. */
   readonly firstMs: number;
-  /** The "spread": the time between the first and the last chunk. */
+  /** The time between the first and the last chunk. */
   readonly spreadMs: number;
   /** The longest wait between two chunks. */
   readonly maxGapMs: number;
@@ -48,11 +51,14 @@ function shortestOf(spreads: readonly number[]): number | undefined {
   return unbuffered.length === 0 ? undefined : Math.min(...unbuffered);
 }
 
-/** Returns the 2 shortest unbuffered spreads and the 2 longest spreads. Two are enough for any node, which ignores its own. */
+/**
+ * Returns the 2 nodes with the shortest unbuffered spreads and the 2 with the longest spreads. A node is compared with the first entry that
+ * is not itself, so 2 entries are enough.
+ */
 const ranked = oncePer((spreads: ReadonlyMap<string, number>) => {
   const ascending = [...spreads].sort(([, a], [, b]) => a - b);
   return {
-    overTime: ascending.filter(([, spread]) => spread >= MIN_UNBUFFERED_SPREAD_MS).slice(0, 2),
+    shortestUnbuffered: ascending.filter(([, spread]) => spread >= MIN_UNBUFFERED_SPREAD_MS).slice(0, 2),
     longest: ascending.slice(-2).reverse(),
   };
 });
@@ -62,9 +68,10 @@ const ranked = oncePer((spreads: ReadonlyMap<string, number>) => {
  * @param spreads the longest spread of each node
  */
 export function compareNode(node: string, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison {
-  const { overTime, longest } = ranked(spreads);
-  const shortest = overTime.find(([other]) => other !== node)?.[1];
-  if (shortest === undefined) return { elsewhereMs: longest.find(([other]) => other !== node)?.[1], isHeld: false };
+  const { shortestUnbuffered, longest } = ranked(spreads);
+  const firstSpreadOfOthers = (entries: typeof longest) => entries.find(([other]) => other !== node)?.[1];
+  const shortest = firstSpreadOfOthers(shortestUnbuffered);
+  if (shortest === undefined) return { elsewhereMs: firstSpreadOfOthers(longest), isHeld: false };
   const spreadMs = longestSpreadMs(done);
   return { elsewhereMs: shortest, isHeld: spreadMs < MIN_UNBUFFERED_SPREAD_MS && spreadMs < shortest * MIN_UNBUFFERED_RATIO };
 }
@@ -72,6 +79,7 @@ export function compareNode(node: string, spreads: ReadonlyMap<string, number>, 
 /** Compares streams through the balancer with direct ones. It ignores streams from a node that itself delivers all chunks at once. */
 export function compareBalancer(spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison {
   const direct = [...spreads.values()];
+  // If the serving node is unknown, every node must be unbuffered.
   const isUnbuffered = (node: string | undefined): boolean =>
     node === undefined
       ? direct.every((spread) => spread >= MIN_UNBUFFERED_SPREAD_MS)

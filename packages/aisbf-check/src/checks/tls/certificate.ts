@@ -11,13 +11,14 @@ export const daysLeft = ({ validTo }: Certificate, nowMs: number): number => Mat
 
 const hasExpired = ({ validTo }: Certificate, nowMs: number): boolean => Date.parse(validTo) < nowMs;
 
-const dateOf = (iso: string): string => iso.slice(0, 10);
+const dateOf = (iso: string): string => iso.slice(0, 'YYYY-MM-DD'.length);
 
 interface Defect {
   readonly code: CertificateDefect;
   readonly reason: string;
   /** The certificate of the chain that has the defect. */
   readonly certificate: Certificate;
+  /** OpenSSL's error code for an untrusted certificate. */
   readonly problem?: string;
 }
 
@@ -29,12 +30,17 @@ function nextToExpire(chain: readonly Certificate[], nowMs: number): Certificate
 const describeCertificate = (certificate: Certificate, leaf: Certificate): string =>
   certificate === leaf ? 'its certificate' : `an issuing certificate (${certificate.subject})`;
 
-/** Returns the defects of a certificate chain, worst first. Clients refuse to connect for all of them except the last. */
+/** Returns the expired certificate, if any. An issuing certificate counts only if OpenSSL rejected the chain as expired. */
+function findExpired({ chain, untrusted }: TlsResponse, leaf: Certificate, nowMs: number): Certificate | undefined {
+  if (untrusted === 'CERT_HAS_EXPIRED') return chain.find((certificate) => hasExpired(certificate, nowMs)) ?? leaf;
+  return hasExpired(leaf, nowMs) ? leaf : undefined;
+}
+
+/** Returns the defects of a certificate chain, worst first. Every defect except `certificate-expires-soon` makes clients refuse to connect. */
 function defectsOf(serverLabel: string, leaf: Certificate, response: TlsResponse, nowMs: number, minDays: number): readonly Defect[] {
   const { chain, untrusted, wrongName, serverName } = response;
   const defects: Defect[] = [];
-  const expired =
-    untrusted === 'CERT_HAS_EXPIRED' ? (chain.find((one) => hasExpired(one, nowMs)) ?? leaf) : hasExpired(leaf, nowMs) ? leaf : undefined;
+  const expired = findExpired(response, leaf, nowMs);
   if (expired !== undefined)
     defects.push({
       code: 'certificate-expired',

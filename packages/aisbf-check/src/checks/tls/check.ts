@@ -12,12 +12,15 @@ import type { TlsKind } from './kind.js';
 import { judgeOffer } from './offer.js';
 
 const CHECK = 'tls';
-/** The `part` of the test cases that compare a node's TLS version with the other nodes. A neighbour's test case has its name as `part`. */
+/**
+ * Labels the test cases that compare the TLS version which a node offers with that of the other nodes. The label goes into the field `part`.
+ * All other test cases check a certificate.
+ */
 const OFFER = 'offer';
 
 const isOffer = ({ node, part }: TestCase): boolean => node !== undefined && part === OFFER;
 
-/** Returns the comparing test cases. They need at least 2 nodes, and at least 1 that is probed over https. */
+/** Returns the test cases that compare TLS versions. They need at least 2 nodes, and at least 1 that is probed over https. */
 function offerCases({ cluster }: CheckContext): readonly TestCase[] {
   const nodes = probedNodes(cluster);
   if (nodes.length < 2 || httpsNodes(cluster).length === 0) return [];
@@ -41,8 +44,13 @@ export const tls: Check<TlsKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
+  // No permission is needed.
   needs: () => [[]],
-  cells: (ctx) => [...httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) })), ...offerCases(ctx)],
+  cells(ctx) {
+    const certificateCases = httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) }));
+    return [...certificateCases, ...offerCases(ctx)];
+  },
+  // All comparisons use the same handshakes, so a plan counts those once.
   sharesCost: (testCase) => (isOffer(testCase) ? OFFER : undefined),
   worstCase: (testCase, ctx) => ({ requests: isOffer(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
   judge: (testCase, ctx) => (isOffer(testCase) ? judgeOffer(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),

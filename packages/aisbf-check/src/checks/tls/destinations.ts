@@ -16,15 +16,16 @@ export const httpsNodes = oncePer((cluster: Cluster): readonly string[] =>
 );
 
 /** Returns every https destination of the cluster file: nodes, the balancer, and neighbours (other environments). */
-export const httpsDestinations = oncePer(({ cluster }: CheckContext): readonly Destination[] => [
-  ...httpsNodes(cluster).map(toNode),
-  ...(cluster.entry !== undefined && isHttps(cluster.entry) ? [{ kind: 'balancer' } as const] : []),
-  ...cluster.neighbours
-    .filter(({ probe }) => probe !== undefined && isHttps(probe))
-    .map(({ name }): Destination => ({ kind: 'neighbour', name })),
-]);
+export const httpsDestinations = oncePer(({ cluster }: CheckContext): readonly Destination[] => {
+  const { entry: balancer, neighbours } = cluster;
+  const nodes = httpsNodes(cluster).map(toNode);
+  const balancers: Destination[] = balancer !== undefined && isHttps(balancer) ? [{ kind: 'balancer' }] : [];
+  // A neighbour's `probe` holds the URL at which it may be contacted.
+  const httpsNeighbours = neighbours.filter(({ probe }) => probe !== undefined && isHttps(probe));
+  return [...nodes, ...balancers, ...httpsNeighbours.map(({ name }): Destination => ({ kind: 'neighbour', name }))];
+});
 
-/** Returns the fields that identify a destination in a test case. */
+/** Returns the fields that identify a destination in a test case. A neighbour's name goes into `part`, the test case's free-form label. */
 export function testCaseFieldsOf(to: Destination): Partial<TestCase> {
   if (to.kind === 'node') return { node: to.id };
   return to.kind === 'balancer' ? { entry: 'balancer' } : { part: to.name };

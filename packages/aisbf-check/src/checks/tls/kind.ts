@@ -24,9 +24,11 @@ export interface TlsKind {
     readonly problem: string;
     /** The TLS version that the node offers, or "no TLS". */
     readonly value: string;
-    /** The TLS version that most nodes offer. Null if there is no majority (`tie`). */
+    /** The TLS version that most nodes offer. Null if there is no majority. */
     readonly majority: string | null;
+    /** True if no version has a majority. */
     readonly tie: boolean;
+    /** The nodes, grouped by the TLS version (`value`) that they offer. */
     readonly groups: readonly { readonly value: string; readonly nodes: readonly string[] }[];
   };
 }

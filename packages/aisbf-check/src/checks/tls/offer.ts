@@ -10,14 +10,14 @@ import { httpsNodes } from './destinations.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
 
-const PLAIN = 'no TLS';
+const NO_TLS = 'no TLS';
 
 /**
  * Returns the TLS version that a node offers, or "no TLS". Ends the test case if its certificate is invalid, because a client then disconnects
  * before the version matters.
  */
-function* offerOf(ctx: CheckContext, node: string): Judging<string> {
-  if (!httpsNodes(ctx.cluster).includes(node)) return PLAIN;
+function* tlsVersionOf(ctx: CheckContext, node: string): Judging<string> {
+  if (!httpsNodes(ctx.cluster).includes(node)) return NO_TLS;
   const request = tlsRequest(toNode(node));
   const { protocol, untrusted, wrongName } = (yield* handshake(request)).answer;
   if (untrusted === undefined && wrongName === undefined) return protocol;
@@ -27,27 +27,28 @@ function* offerOf(ctx: CheckContext, node: string): Judging<string> {
 type Group = TlsKind['data']['groups'][number];
 
 /** Groups the nodes by TLS version, largest group first. */
-const allOffers = shared(
+const groupNodesByVersion = shared(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly Group[]> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-    const offers = yield* together(nodes.map((node) => attempt(offerOf(ctx, node))));
-    const byValue = new Map<string, string[]>();
+    const offers = yield* together(nodes.map((node) => attempt(tlsVersionOf(ctx, node))));
+    const nodesByVersion = new Map<string, string[]>();
     for (const [index, node] of nodes.entries()) {
       const offer = offers[index];
       if (offer?.kind !== 'value') continue;
-      const group = byValue.get(offer.value) ?? [];
+      const group = nodesByVersion.get(offer.value) ?? [];
       group.push(node);
-      byValue.set(offer.value, group);
+      nodesByVersion.set(offer.value, group);
     }
-    return [...byValue].map(([value, group]) => ({ value, nodes: group })).toSorted((a, b) => b.nodes.length - a.nodes.length);
+    return [...nodesByVersion].map(([value, group]) => ({ value, nodes: group })).toSorted((a, b) => b.nodes.length - a.nodes.length);
   },
 );
 
 /** Judges whether a node offers the same TLS version as most nodes, so that a client can connect to whichever node the balancer picks. */
 export function* judgeOffer(ctx: CheckContext, node: string): Judging<TestResult<TlsKind>> {
-  const groups = yield* allOffers(ctx, undefined);
-  const value = yield* offerOf(ctx, node);
+  const groups = yield* groupNodesByVersion(ctx, undefined);
+  const value = yield* tlsVersionOf(ctx, node);
   const evidence = httpsNodes(ctx.cluster).map((id) => tlsRequest(toNode(id)).key);
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   if (count < 2)
@@ -58,8 +59,9 @@ export function* judgeOffer(ctx: CheckContext, node: string): Judging<TestResult
   if (largest === undefined || groups.length === 1) return pass(`${count} nodes offer ${value}`, evidence, { value });
   const tie = largest.nodes.length * 2 <= count;
   if (!tie && value === largest.value) return pass(`${node} offers ${value}, as most nodes do`, evidence, { value });
+  const describeGroup = (group: Group): string => `${group.value}: ${group.nodes.join(', ')}`;
   const reason = tie
-    ? `the nodes differ in what they offer (${groups.map((group) => `${group.value}: ${group.nodes.join(', ')}`).join('; ')})`
+    ? `the nodes differ in what they offer (${groups.map(describeGroup).join('; ')})`
     : `${node} offers ${value} where ${largest.nodes.join(', ')} offer ${largest.value}`;
   return fail('tls-differs', reason, evidence, { value, majority: tie ? null : largest.value, tie, groups });
 }

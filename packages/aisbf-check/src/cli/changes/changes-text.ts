@@ -19,10 +19,12 @@ export interface ChangesDocument {
   readonly changes: readonly ClusterChange[];
 }
 
-const runLine = (label: string, { record, at, exitCode }: ComparedRun): string =>
-  `${label.padEnd(6)}  ${at.slice(0, 16).replace('T', ' ')} UTC, exit code ${exitCode}, ${record}`;
+function runLine(label: string, { record, at, exitCode }: ComparedRun): string {
+  const startTime = at.slice(0, 'YYYY-MM-DDThh:mm'.length).replace('T', ' ');
+  return `${label.padEnd('before'.length)}  ${startTime} UTC, exit code ${exitCode}, ${record}`;
+}
 
-/** Renders the changes as text, grouped by the period in which they happened (newest first) and sorted by component. */
+/** Renders the changes as text, grouped by the period in which they happened (newest first) and sorted alphabetically within each. */
 export function changesText({ cluster, before, after, changes }: ChangesDocument): string {
   const headline =
     changes.length === 0 ? `No change in ${cluster}, in what both runs looked at` : `${plural(changes.length, 'change')} in ${cluster}`;

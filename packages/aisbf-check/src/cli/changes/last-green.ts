@@ -8,6 +8,12 @@ import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
 import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
 
+// Finds the last "green" run, one that exited 0, among the stored run records. A run's scope is a text that names what the run was limited
+// to, such as some checks or nodes.
+
+/** The scope of a run that covered the whole cluster. */
+const FULL_SCOPE = '';
+
 /** A folder of earlier run records, and the checks that evaluate them. */
 export interface RunArchive {
   readonly folder: string;
@@ -20,11 +26,11 @@ const NOT_GREEN_CACHE_FILE = '.not-green';
 
 const cacheKeyOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
 
-/** Returns the earlier runs of the same cluster, newest first. */
+/** Returns the earlier runs of the same cluster, newest first. Anonymized copies from the `export` command are left out. */
 export const runsBefore = async ({ cluster, at }: RunStarted, { folder, cwd }: RunArchive): Promise<readonly StoredRun[]> =>
   (await runsIn(folder, cwd)).filter((run) => isRunOf(cluster, run) && run.start.at < at && !isExport(run.start));
 
-/** Evaluates a stored run. Returns undefined if its record is corrupted or the run has not ended. */
+/** Evaluates a stored run with the waivers that were valid when it started. Returns undefined if its record is corrupted or has no end. */
 export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: RunArchive): Promise<Assessment | undefined> {
   try {
     const record = await readRecord(resolve(cwd, path));
@@ -41,8 +47,9 @@ export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: RunAr
  * @param limit the maximum number of records to evaluate; runs in the cache file do not count
  */
 export async function lastGreenBefore(started: RunStarted, archive: RunArchive, limit: number): Promise<Assessment | undefined> {
-  const covers = (run: Narrowed): boolean => ['', scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
-  // The first line of a merged record is that of its first part, so its shard and vantage point do not show what it covers.
+  const covers = (run: Narrowed): boolean => [FULL_SCOPE, scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
+  // A record may be merged from several shards or vantage points (machines). Its first line then describes only the first of them, so this
+  // preselection ignores both fields.
   const mayCover = ({ shard: _, vantage: __, ...start }: RunStarted): boolean => covers(start);
   const cacheFile = resolve(archive.cwd, archive.folder, NOT_GREEN_CACHE_FILE);
   const knownNotGreen = new Set((await readFile(cacheFile, 'utf8').catch(() => '')).split('\n'));

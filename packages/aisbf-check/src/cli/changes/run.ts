@@ -18,11 +18,13 @@ export interface ChangesOptions {
   readonly json?: true;
 }
 
-/** At most this many runs between the two compared runs, spread evenly, are read to find out when each change happened. */
+/** To date each change, runs between the two compared runs are read too. At most this many are picked, at even intervals. */
 const MAX_RUNS_BETWEEN = 20;
 
+/** Returns the event that opens a run's record, with the start time and the cluster. An `Assessment` is an evaluated run. */
 const startOf = ({ view }: Assessment) => view.record.started;
 
+/** Evaluates a record that the command line names, with the waivers that were valid when that run started. */
 async function assessNamedRun(path: string, { cwd, checks }: RunArchive): Promise<Assessment> {
   const record = await readNamedRecord(path, cwd);
   if (isExport(record.started))
@@ -46,6 +48,7 @@ async function findNewestRun(cluster: ClusterPlaces | undefined, archive: RunArc
   );
 }
 
+/** Returns the last run before `after` that exited 0, however many records must be evaluated to find it. */
 async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise<Assessment> {
   const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
   if (green !== undefined) return green;
@@ -54,6 +57,7 @@ async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise
   );
 }
 
+/** Returns the cluster's states between the two runs, oldest first. Only runs from the same `vantage` (the place they ran from) count. */
 async function statesBetween(before: Assessment, after: Assessment, archive: RunArchive): Promise<readonly ClusterState[]> {
   const runs = (await runsBefore(startOf(after), archive)).filter(
     ({ start }) => start.at > startOf(before).at && start.vantage === startOf(after).vantage,
@@ -71,6 +75,7 @@ const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.reco
 
 /** Prints what changed in a cluster between two runs. A change is not a failure, so the command exits 0. */
 export async function runChanges(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
+  // `checksHere` and `clusterHere` load the checks and the cluster of the local cluster file.
   const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
   const namedBefore = first === undefined ? undefined : await assessNamedRun(first, archive);
   const cluster = namedBefore === undefined ? await clusterHere(io, options.cluster) : startOf(namedBefore).cluster;

@@ -25,7 +25,7 @@ export async function runsIn(folder: string, cwd: string): Promise<readonly Stor
   return orderBy(runs, [({ start }) => start.at], ['desc']);
 }
 
-/** Compares the addresses as well as the name, because a lab or another cluster may have the same name. */
+/** Whether a run tested this cluster. The addresses must match as well as the name, because another cluster may have the same name. */
 export const isRunOf = (cluster: ClusterPlaces, { start }: StoredRun): boolean =>
   start.cluster.name === cluster.name && isSameCluster(start.cluster, cluster);
 

@@ -8,15 +8,15 @@ import type { Io } from '../process/io.js';
 import { lastGreenBefore } from './last-green.js';
 import { RECORDS_FOLDER } from './stored-runs.js';
 
-/** The report waits while earlier runs are evaluated, so their number is limited. The next run continues where this one stopped. */
+/** The report waits while earlier runs are evaluated, so their number is limited. Results are cached, so the next run searches further back. */
 const MAX_EVALUATED_RUNS = 10;
 
 /**
- * Adds to each finding the changes to its suspects since the last run that exited 0.
+ * Adds to each finding what has changed in its suspected components (`culprits`) since the last green run, which is one that exited 0.
  * If an earlier record cannot be read, it prints a warning and returns the run unchanged.
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
-  const { view, document, causes } = run;
+  const { view, document, causes: findingsByTestCase } = run;
   try {
     const green = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
     if (green === undefined) return run;
@@ -27,10 +27,11 @@ export async function withChanges<Run extends Assessment>(run: Run, checks: read
         return [finding, changes.length === 0 ? finding : { ...finding, changes }];
       }),
     );
+    const annotate = (finding: Finding): Finding => annotated.get(finding) ?? finding;
     return {
       ...run,
       document: { ...document, findings: [...annotated.values()] },
-      causes: new Map([...causes].map(([id, causesOfCase]) => [id, causesOfCase.map((finding) => annotated.get(finding) ?? finding)])),
+      causes: new Map([...findingsByTestCase].map(([id, findings]) => [id, findings.map(annotate)])),
     };
   } catch (error) {
     stderr.write(`Failed to compare with the last green run: ${messageOf(error)}. Please see aisbf-check changes --debug.\n`);

@@ -17,6 +17,7 @@ import { type Io, reportStyle } from '../process/io.js';
 import { possibleContracts, type Selected } from './select.js';
 
 interface PlanOptions {
+  /** Whether the run may repeat requests to tell causes apart. By default it may, unless it is one shard of a larger run. */
   readonly disambiguate?: boolean | undefined;
   readonly shard?: ShardOf | undefined;
 }
@@ -32,13 +33,14 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const ctx = { cluster, contract, seed: '' };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx);
-  const cells = plan.cells.map(({ cell }, index) => ({
-    id: caseId(cell),
-    check: cell.check,
-    ...(cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {}),
-    ...(plan.costs[index] ?? { requests: 0, completions: 0 }),
-    usual: usual.costs[index] ?? { requests: 0, completions: 0 },
-  }));
+  const testCases = plan.cells.map(({ cell: testCase }, index) => {
+    // In a test case of a user's spec, `part` is the name of the spec.
+    const specField = testCase.check === SPECS_CHECK && testCase.part !== undefined ? { spec: testCase.part } : {};
+    const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
+    const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
+    return { id: caseId(testCase), check: testCase.check, ...specField, ...maxCost, usual: usualCost };
+  });
+  const mayRepeatRequests = disambiguate ?? shard === undefined;
   const tokens = plan.worstCase.completions * RESERVED_TOKENS_PER_CHAT;
   const cost = costOf(tokens, cluster.budget ?? {});
   const proxy = proxyDocument(cluster);
@@ -48,7 +50,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     contract: contract.id,
     assumed: declaredContract(cluster) === undefined,
     allow: cluster.allow,
-    cells,
+    cells: testCases,
     notApplicable: plan.notApplicable,
     worstCase: {
       requests: plan.worstCase.requests,
@@ -57,10 +59,11 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       ...omitUndefined({ cost }),
     },
     usual: usual.total,
-    repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED_REQUESTS : 0 },
+    repeats: { requests: mayRepeatRequests ? MAX_REPEATED_REQUESTS : 0 },
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),
     ...omitUndefined({ proxy }),
+    // The routes that are tried on a single node first, because their providers are unknown.
     sentinelFirst: sentinelFirst(cluster, contract),
     problems,
   };

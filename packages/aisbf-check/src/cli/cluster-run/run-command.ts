@@ -31,11 +31,13 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
+/** What a run tests: a cluster and its checks (the `Subject`), and possibly a second cluster to compare it with. */
 interface GatedSubject extends Subject {
   /** The two clusters of `--against`. */
   readonly against?: SeparateClusters;
 }
 
+/** Loads the reference cluster of `--against`, if any, and removes the addresses that lead to it from the tested cluster. */
 async function withReference(subject: Subject, options: RunCommandOptions, io: Io): Promise<GatedSubject> {
   if (options.against === undefined) return subject;
   const [{ loadReference }, { separateClusters }] = await Promise.all([
@@ -51,7 +53,7 @@ async function readBothClusters(clusters: SeparateClusters, options: { signal: A
   return readClusters(clusters, options);
 }
 
-/** Adds to each finding what changed since the last green run. A run without findings does not load that code. */
+/** Adds to each finding what changed since the last run that exited 0. A run without findings does not load that code. */
 async function withRecentChanges(run: RunChecksResult, checks: Subject['checks'], io: Io): Promise<RunChecksResult> {
   if (run.document.findings.length === 0) return run;
   const { withChanges } = await import('../changes/with-changes.js');
@@ -116,7 +118,7 @@ export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 
 /** Returns a line such as `140 tests, JUnit report in reports/junit.xml`. */
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
-  const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
+  const tests = view.cells.filter(({ verdict: result }) => result.status !== 'not-applicable').length;
   return [plural(tests, 'test'), describeWrittenFiles(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 
@@ -158,7 +160,11 @@ export async function runCommand(
   else if (outputs.allure !== undefined) io.stderr.write(`${describeWrittenFiles(outputs, io.cwd)}\n`);
   await writeJobSummary(outputs, result, io);
   await printReports(outputs, result, all, io);
-  if (!printsJson(outputs)) for (const line of await addressLines(result.document.findings, cluster, io)) io.stderr.write(`${line}\n`);
+  if (!printsJson(outputs)) {
+    const hints = await addressLines(result.document.findings, cluster, io);
+    for (const hint of hints) io.stderr.write(`${hint}\n`);
+  }
+  // Reports whose destination is a URL are uploaded with PUT. Then those for outside services are sent.
   await putReports(outputs, result, { all, sections }, io);
   await sendReports(outputs, result, io);
   io.end(result.document.exitCode);

@@ -30,10 +30,12 @@ function assertKnown(kind: string, wanted: readonly string[] | undefined, known:
   }
 }
 
-/** Returns the names of the specs that `--spec` and `--tag` select. */
+/** Returns the names of the specs (the user's YAML tests) that `--spec` and `--tag` select. `--spec` takes a spec's name or a file's path. */
 function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
   const { specs = [], file: clusterFile } = cluster;
-  const known = [...[...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile })), ...specs];
+  // A route or consistency item of the cluster file is the short form of a spec, and can be selected by name too.
+  const shortForms = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile }));
+  const known = [...shortForms, ...specs];
   const names = wanted?.flatMap((word) => {
     const inFile = known.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
     return inFile.length > 0 ? inFile : [word];
@@ -76,7 +78,11 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
   assertKnown('node', options.node, idsOf(cluster.nodes));
   assertKnown('route', options.route, idsOf(cluster.routes));
   assertKnown('identity', options.identity, idsOf(cluster.identities));
-  const isWanted = ({ id }: Check): boolean => (options.check?.includes(id) ?? true) && options.skip?.includes(id) !== true;
+  const isWanted = ({ id }: Check): boolean => {
+    const isIncluded = options.check?.includes(id) ?? true;
+    const isSkipped = options.skip?.includes(id) ?? false;
+    return isIncluded && !isSkipped;
+  };
   const selected: Selected = {
     checks: checks.filter(isWanted),
     skipped: idsOf(checks.filter((check) => !isWanted(check))),

@@ -12,9 +12,12 @@ export async function runCompare(
   { cluster, json }: { readonly cluster?: string; readonly json?: true },
   io: Io,
 ): Promise<void> {
+  // Load the built-in checks and the user's own checks beside the cluster file.
   const checks = await checksHere(cluster, io);
+  // Each record is evaluated with the waivers that were valid when its run started.
   const assessRecord = async (path: string) => assessOnItsDay(await readNamedRecord(path, io.cwd), checks, { recordPath: path });
   const comparison = compareRuns(await assessRecord(before), await assessRecord(after));
   io.stdout.write(json ? `${JSON.stringify({ version: 1, ...comparison }, null, 2)}\n` : terminalText(comparisonText(comparison)));
-  io.end(comparison.added.some(({ waived }) => waived === null) ? 1 : 0);
+  const hasNewUnwaivedFinding = comparison.added.some(({ waived }) => waived === null);
+  io.end(hasNewUnwaivedFinding ? 1 : 0);
 }

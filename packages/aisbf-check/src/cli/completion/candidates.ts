@@ -4,7 +4,9 @@ import { outputFormats } from '../options/report-options.js';
 /** Sources of shell completions. The functions are called only when their values are needed. */
 export interface WordSources {
   readonly checks: () => Promise<readonly string[]>;
+  /** The ids of the pages that `explain` shows. */
   readonly pages: () => Promise<readonly string[]>;
+  /** The ids in one section of the cluster file. */
   readonly names: (kind: 'nodes' | 'routes' | 'identities') => Promise<readonly string[]>;
   readonly shells: readonly string[];
 }
@@ -18,7 +20,7 @@ const SECTION_BY_OPTION: Readonly<Record<string, 'nodes' | 'routes' | 'identitie
 async function optionValues(command: Command, option: Option, sources: WordSources): Promise<readonly string[]> {
   if (option.argChoices !== undefined) return option.argChoices;
   const name = option.attributeName();
-  // For `lab`, the option takes a number of nodes and not their ids.
+  // The `lab` command takes a number of nodes, and no ids from the cluster file.
   const kind = command.name() === 'lab' ? undefined : SECTION_BY_OPTION[name];
   if (kind !== undefined) return sources.names(kind);
   if (name === 'check' || name === 'skip') return sources.checks();
@@ -33,21 +35,23 @@ function completeListItem(current: string, words: readonly string[]): readonly s
   return words.filter((word) => !taken.has(word)).map((word) => `${before}${word}`);
 }
 
+/** Returns every word that may stand at the cursor, before filtering by what has been typed. */
 async function candidatesFor(program: Command, words: readonly string[], sources: WordSources): Promise<readonly string[]> {
   const current = words.at(-1) ?? '';
-  const name = words.slice(0, -1).find((word) => !word.startsWith('-'));
-  if (name === undefined) {
+  const commandName = words.slice(0, -1).find((word) => !word.startsWith('-'));
+  if (commandName === undefined) {
     const commands = program.commands.map((command) => command.name()).filter((command) => command !== 'complete');
     return current.startsWith('-') ? program.options.flatMap(({ long }) => long ?? []) : [...commands, 'help'];
   }
-  const command = program.commands.find((one) => one.name() === name);
-  if (command === undefined) return name === 'help' ? program.commands.map((one) => one.name()) : [];
-  const option = command.options.find(({ long, short }) => [long, short].includes(words.at(-2)));
-  if (option !== undefined && (option.required || option.optional))
-    return completeListItem(current, await optionValues(command, option, sources));
+  const command = program.commands.find((one) => one.name() === commandName);
+  if (command === undefined) return commandName === 'help' ? program.commands.map((one) => one.name()) : [];
+  const previousWord = words.at(-2);
+  const option = command.options.find(({ long, short }) => [long, short].includes(previousWord));
+  const takesValue = option !== undefined && (option.required || option.optional);
+  if (takesValue) return completeListItem(current, await optionValues(command, option, sources));
   if (current.startsWith('-')) return [...command.options.flatMap(({ long }) => long ?? []), '--help'];
-  if (name === 'explain') return sources.pages();
-  return name === 'completion' ? sources.shells : [];
+  if (commandName === 'explain') return sources.pages();
+  return commandName === 'completion' ? sources.shells : [];
 }
 
 /** Returns the completions for the last word, which is at the cursor. If there are none, the shell completes file names. */

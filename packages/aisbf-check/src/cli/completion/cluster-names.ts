@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 
+/** Parses a list of objects into their ids. Invalid entries are skipped, and an invalid list counts as empty. */
 const idsSchema = z
   .array(z.looseObject({ id: z.string() }).nullable().catch(null))
   .transform((entries) => entries.flatMap((entry) => (entry === null ? [] : [entry.id])))

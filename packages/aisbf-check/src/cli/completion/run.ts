@@ -11,7 +11,9 @@ import { SHELLS } from './scripts.js';
 /** Prints the shell completions for the last word, one per line. */
 export async function printCompletions(program: Command, words: readonly string[], io: Io): Promise<void> {
   const wordAfterOption = words[words.indexOf('--cluster') + 1];
-  const clusterOption = words.includes('--cluster') && words.at(-1) !== wordAfterOption ? wordAfterOption : undefined;
+  // The value of `--cluster` is ignored while it is still being typed, as the last word.
+  const isClusterGiven = words.includes('--cluster') && words.at(-1) !== wordAfterOption;
+  const clusterOption = isClusterGiven ? wordAfterOption : undefined;
   const file = resolve(io.cwd, clusterOption ?? (io.env[CLUSTER_VARIABLE] || DEFAULT_CLUSTER_FILE));
   const candidates = await complete(program, words, {
     checks: async () => (await checksFor(file)).map(({ id }) => id),

@@ -5,6 +5,8 @@ import { classifyHttpError } from '../../probe/transports/http/classify-http.js'
 import { ProxyError } from '../../probe/transports/http/proxy-error.js';
 import { oneLine } from '../../report/one-line.js';
 
+// Explains why `contract verify` cannot reach a node or is not accepted by it.
+
 /** The two variable parts of the message `Failed to verify URL: WHY. Please PLEASE.` */
 type Advice = readonly [why: string, please: string];
 
@@ -43,13 +45,16 @@ function adviceForTlsError(message: string): Advice | undefined {
 
 function adviceForError(error: unknown): Advice {
   const { class: kind, message } = classifyHttpError(error);
-  const [why, please] = (kind === 'tls' ? adviceForTlsError(message) : ADVICE_BY_ERROR_CLASS[kind]) ?? LOCAL_ERROR_ADVICE;
+  const advice = kind === 'tls' ? adviceForTlsError(message) : ADVICE_BY_ERROR_CLASS[kind];
+  const [why, please] = advice ?? LOCAL_ERROR_ADVICE;
   return [`${why} (${oneLine(message)})`, please];
 }
 
-const quoteReply = ({ status, text }: Reply): string => oneLine(`${status} ${text}`, 160);
+const MAX_QUOTE_LENGTH = 160;
 
-/** Advice for each kind of `/health` response (`Door`) other than `open`, which means that a node accepted the token. */
+const quoteReply = ({ status, text }: Reply): string => oneLine(`${status} ${text}`, MAX_QUOTE_LENGTH);
+
+/** Advice for each kind of `/health` response. The type `Door` lists the kinds; `open` means that a node accepted the token. */
 const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => Advice>> = {
   'token-unknown': (reply) => [
     `it does not know the token: ${quoteReply(reply)}`,
@@ -64,7 +69,7 @@ const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => 
     "find the proxy that removes the Authorization header, and give the node's own address",
   ],
   elsewhere: ({ status, location }) => [
-    `it redirects: ${status}${location === undefined ? '' : ` to ${oneLine(location, 160)}`}`,
+    `it redirects: ${status}${location === undefined ? '' : ` to ${oneLine(location, MAX_QUOTE_LENGTH)}`}`,
     "give the node's own address",
   ],
   gateway: (reply) => [

@@ -10,11 +10,11 @@ import { wrap } from '../../report/wrap.js';
 export interface VerifyResult {
   readonly url: string;
   readonly releases: readonly Release[];
-  /** All releases, the best match first. */
+  /** How well each release matches, the best first: `same` out of `of` behaviours agree, and `departures` lists the others. */
   readonly order: readonly Likeness[];
   /** The best matches, which no observation distinguishes. Empty if the node matches no release. */
   readonly like: readonly Likeness[];
-  /** One observation for each behaviour. Its `gap` is the reason why the behaviour could not be observed. */
+  /** One observation for each behaviour: what the node did (`seen`), or why the behaviour could not be observed (`gap`). */
   readonly sights: readonly Sight[];
 }
 
@@ -45,12 +45,15 @@ function distinctionNotes({ releases, order, like, sights: observations }: Verif
   const [bestRelease, tiedRelease] = [releaseOf(best.name), releaseOf(like[1]?.name ?? '')];
   if (bestRelease !== undefined && tiedRelease !== undefined)
     return [`only this would tell them apart: ${titles(tellingApart(bestRelease, tiedRelease))}`];
+  // `facts` counts the differences from a release, so this is the best release that matches worse.
   const next = order.find(({ facts }) => facts > best.facts);
   if (next === undefined || best.departures.length > 0) return [];
-  const runnersUp = order.filter((one) => titles(one.departures.map(({ id }) => id)) === titles(next.departures.map(({ id }) => id)));
-  return [`distinguished from ${namesOf(runnersUp)} by: ${titles(next.departures.map(({ id }) => id))}`];
+  const differencesOf = ({ departures }: Likeness): string => titles(departures.map(({ id }) => id));
+  const runnersUp = order.filter((match) => differencesOf(match) === differencesOf(next));
+  return [`distinguished from ${namesOf(runnersUp)} by: ${differencesOf(next)}`];
 }
 
+/** Returns notes on an unknown version, on a user token that the node does not know, and on the suffix `-repaired`. */
 function hints({ releases, like, sights: observations }: VerifyResult): readonly string[] {
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
@@ -89,6 +92,7 @@ function unobservedLines(observations: readonly Sight[]): readonly string[] {
   });
 }
 
+/** Renders one behaviour in which the node differs from the release `name`: what that release does, and what the node did. */
 const differenceLines = (style: Style, name: string, { title, citation, expected, seen }: Departure): readonly string[] => [
   '',
   style.red(`✗ ${title}`) + style.dim(`  docs/internals/aisbf ${citation}`),

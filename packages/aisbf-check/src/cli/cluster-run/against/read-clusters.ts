@@ -4,8 +4,9 @@ import type { RunChecksOptions } from '../../../run/run-checks.js';
 import type { SeparateClusters } from './separate-clusters.js';
 
 /**
- * Reads the configuration of both clusters for `gate --against`, and returns the options for the run on the candidate (the cluster under
- * test). The candidate is read separately from that run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
+ * Reads the configuration of both clusters for `gate --against`: the candidate (the cluster under test) and the reference that it is
+ * compared with. Returns the options for the test run on the candidate. The candidate's configuration is read here and not in that run, so
+ * that `--spec`, `--node` and `--bail` do not narrow the comparison.
  */
 export async function readClusters(
   { candidate, reference, notes }: SeparateClusters,
@@ -19,6 +20,7 @@ export async function readClusters(
   const compared = { candidate: candidateSnapshot, reference: referenceSnapshot, source: reference.source, sourceKind, notes } as const;
   const sharesForbiddenStore = compareClusters(compared, candidate).shared.some(({ isAllowed }) => !isAllowed);
   if (!sharesForbiddenStore || candidate.allow.length === 0) return { cluster: candidate, compared };
+  // The clusters share a database or cache that they should not, so the run loses its permissions (`allow`) and only reads.
   const note = 'The run only read, because test data and cached responses would reach the other environment.';
   return { cluster: { ...candidate, allow: [] }, compared: { ...compared, notes: [...notes, note] } };
 }

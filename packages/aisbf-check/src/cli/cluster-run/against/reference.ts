@@ -25,6 +25,7 @@ export interface Reference {
   readonly recorded?: ConfigurationSnapshot;
 }
 
+/** Whether `source` is a run record (the stored requests and responses of a run) and not a cluster file. */
 async function isRecord(source: string, { cwd }: Io): Promise<boolean> {
   const path = resolve(cwd, source);
   const stats = await stat(path).catch((cause: unknown) => {
@@ -45,7 +46,9 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
     throw new UsageError(
       `Failed to compare with ${source}: an export has placeholders for names and values. Please name the record itself.`,
     );
-  return { source, cluster, recorded: compared?.candidate ?? snapshotOf(assessOnItsDay(record, allChecks).view) };
+  // A run that used `--against` itself has stored a snapshot of its cluster. For any other run, the record is evaluated to build one.
+  const snapshot = compared?.candidate ?? snapshotOf(assessOnItsDay(record, allChecks).view);
+  return { source, cluster, recorded: snapshot };
 }
 
 /**

@@ -16,10 +16,11 @@ export interface SeparateClusters {
   readonly notes: readonly string[];
 }
 
+/** Whether an address of the node also belongs to one of the cluster's nodes or to its balancer (`entry`). */
 const isAmong = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
   addressesOf({ nodes: [node] }).some((address) => addressesOf(cluster).includes(address));
 
-/** A production file may list its canary node too. That node belongs to the candidate. */
+/** Removes the candidate's nodes from the reference. For example, the cluster file of production may also list the canary node under test. */
 function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const [common, nodes] = partition(reference.cluster.nodes, (node) => isAmong(node, { nodes: candidate.nodes }));
   if (common.length === 0) return { candidate, reference, notes };
@@ -31,10 +32,11 @@ function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters
   return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes } }, notes: [...notes, note] };
 }
 
-/** In a blue-green deployment, a shared balancer sends every request to the old cluster until the switch. */
+/** Removes the candidate's balancer if the reference uses it too. In a blue-green deployment, it leads to the old cluster until the switch. */
 function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   if (candidate.entry === undefined || !isAmong({ ...candidate.entry, id: 'balancer' }, reference.cluster))
     return { candidate, reference, notes };
+  // A spec is a test that the user wrote. `on` says where the spec, or one of its steps, is sent.
   const spec = candidate.specs?.find(({ on, steps, cleanup }) =>
     [on, ...[...steps, ...cleanup].map((step) => step.on)].some((targets) => typeof targets !== 'string' && targets.includes('balancer')),
   );
@@ -46,7 +48,7 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
   return { candidate: omit(candidate, ['entry']), reference, notes: [...notes, note] };
 }
 
-/** Probing a neighbour (another environment in the cluster file) sends a chat, which the reference must not receive. */
+/** Stops the candidate from probing a neighbour (another environment in its cluster file) that is the reference: a probe would send it a chat. */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const { nodes, entry, environment } = reference.cluster;
   const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => addressOf(url));
