@@ -2,9 +2,10 @@ import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
+import type { HttpSendOptions } from './http/http-probe.js';
 import { safeOutcome } from './safe-outcome.js';
 
-/** Sends and records a request that cleans up. Neither the budget nor an interruption may prevent that. */
+/** Sends and records a request that removes test data. It is sent even if the budget is used up or the run was interrupted. */
 export async function sendCleanupRequest(session: Session, request: HttpRequest): Promise<Outcome> {
   const { outcome, fromMs, traceparent } = await sendCleanupUnrecorded(session, request);
   return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
@@ -14,8 +15,9 @@ export async function sendCleanupRequest(session: Session, request: HttpRequest)
 export async function sendCleanupUnrecorded(session: Session, request: HttpRequest) {
   const fromMs = session.now();
   const traceparent = session.trace.next();
+  // The context is unset early in a run. The default time-outs then apply.
   const timeouts = session.context && { timeouts: timeoutsOf(session.context, request) };
-  const options = { anyway: true, userAgent: session.userAgents.userAgentFor(request), ...timeouts };
+  const options: HttpSendOptions = { isUninterruptible: true, userAgent: session.userAgents.userAgentFor(request), ...timeouts };
   const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, options)).outcome);
   return { outcome, fromMs, traceparent };
 }
