@@ -11,16 +11,16 @@ import { everyNth } from './every-nth.js';
 import { outages, stopped } from './outages.js';
 import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-/** These detectors apply to every component and link. The first wins a tie, so those for a continuous outage come first. */
-const PATTERNS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, afterIdling, byLoad, byRate, byWorker, everyNth];
+/** Each function detects one pattern. The first wins a tie, so the detectors of a continuous outage come first. */
+const DETECTORS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, afterIdling, byLoad, byRate, byWorker, everyNth];
 
 /** The errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
 export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
 
-/** Responses that state the pattern themselves. */
-const STATED_PATTERNS: readonly (readonly [RegExp, DetectedPattern])[] = [
-  [/^HTTP 429/, { pattern: 'by-rate', detail: 'rejected by a rate limit' }],
-  [/^HTTP 413/, { pattern: 'by-size', detail: 'rejected as too large' }],
+/** These errors name their own cause, so no statistics are needed. */
+const STATED_PATTERNS: readonly { readonly error: RegExp; readonly detected: DetectedPattern }[] = [
+  { error: /^HTTP 429/, detected: { pattern: 'by-rate', detail: 'rejected by a rate limit' } },
+  { error: /^HTTP 413/, detected: { pattern: 'by-size', detail: 'rejected as too large' } },
 ];
 
 /** These errors mean that the component was down. Only a pattern in time can explain them, and any other correlation is a coincidence. */
@@ -36,17 +36,19 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   const failures = failuresIn(samples);
   if (failures.length === 0) return undefined;
   if (failures.length === samples.length) return { pattern: 'always', detail: 'without exception' };
-  const mostErrorsMatch = (errorText: RegExp): boolean =>
-    2 * failures.filter(({ said = '' }) => errorText.test(said)).length > failures.length;
-  const stated = STATED_PATTERNS.find(([errorText]) => mostErrorsMatch(errorText));
-  if (stated !== undefined) return stated[1];
+  const mostErrorsMatch = (error: RegExp): boolean =>
+    failures.filter(({ said: errorText = '' }) => error.test(errorText)).length > failures.length / 2;
+  const stated = STATED_PATTERNS.find(({ error }) => mostErrorsMatch(error));
+  if (stated !== undefined) return stated.detected;
+
   const isDown = DOWN_ERRORS.some(mostErrorsMatch);
-  const fits = PATTERNS.flatMap((detect) => detect(samples) ?? []).filter(
-    ({ pattern, logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL) && (!isDown || TIME_PATTERNS.includes(pattern)),
-  );
-  // `some` means intermittent, which needs a success after a failure. Without one the pattern is `stopped`, however few failures there are.
-  return (
-    minBy(fits, ({ logChance }) => logChance) ??
-    stopped(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' }
-  );
+  const matches = DETECTORS.map((detect) => detect(samples)).filter((match) => match !== undefined);
+  // `logChance` is the logarithm of the probability that random failures would match the pattern equally well.
+  const significant = matches.filter(({ logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL));
+  const plausible = isDown ? significant.filter(({ pattern }) => TIME_PATTERNS.includes(pattern)) : significant;
+  const best = minBy(plausible, ({ logChance }) => logChance);
+  if (best !== undefined) return best;
+
+  // A component that never recovered has stopped, however few requests failed. Otherwise it fails intermittently (`some`).
+  return stopped(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };
 }

@@ -4,13 +4,17 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** Counts the separate moments that these spans cover: the most spans of which no two overlap. Overlapping waits share one cause. */
+/**
+ * Counts the separate incidents among the time spans of slow requests. Requests that overlap share one cause, so the result is the size of
+ * the largest set of spans that do not overlap.
+ */
 export function momentsOf(spans: readonly Span[]): number {
-  let [count, untilMs] = [0, Number.NEGATIVE_INFINITY];
+  let count = 0;
+  let lastCountedEndMs = Number.NEGATIVE_INFINITY;
   for (const { fromMs, toMs } of spans.toSorted((a, b) => a.toMs - b.toMs)) {
-    if (fromMs < untilMs) continue;
+    if (fromMs < lastCountedEndMs) continue;
     count += 1;
-    untilMs = toMs;
+    lastCountedEndMs = toMs;
   }
   return count;
 }

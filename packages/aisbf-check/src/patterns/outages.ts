@@ -1,26 +1,37 @@
 import { logChoose } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
+// Detects outages in the requests to one component. A sample is one request: whether it failed, and when it began and ended.
+
 /** Counts the streaks of failures. A streak is a sequence of failed requests without a success between them. */
 export const countFailureStreaks = (samples: readonly Sample[]): number =>
   samples.filter(({ failed }, index) => failed && samples[index - 1]?.failed !== true).length;
 
 /** Counts the outages. An outage ends only with a success that started after a failure had ended, because requests in flight at a crash may go either way. */
 export function countOutages(samples: readonly Sample[]): number {
-  let [outageCount, downSinceMs] = [0, Number.POSITIVE_INFINITY];
+  let outageCount = 0;
+  // This is the end of the earliest failure of the current outage. It is undefined while the component is up.
+  let downSinceMs: number | undefined;
   for (const { failed, fromMs, toMs } of samples) {
-    if (failed && downSinceMs === Number.POSITIVE_INFINITY) outageCount += 1;
-    if (failed) downSinceMs = Math.min(downSinceMs, toMs);
-    else if (fromMs >= downSinceMs) downSinceMs = Number.POSITIVE_INFINITY;
+    if (failed) {
+      if (downSinceMs === undefined) outageCount += 1;
+      downSinceMs = Math.min(downSinceMs ?? toMs, toMs);
+    } else if (downSinceMs !== undefined && fromMs >= downSinceMs) {
+      downSinceMs = undefined;
+    }
   }
   return outageCount;
 }
 
 /** Returns the logarithm of the probability that random failures would form this few streaks or fewer. */
 function logChanceOfStreaks(samples: readonly Sample[]): number {
-  const [failures, streaks] = [failuresIn(samples).length, countFailureStreaks(samples)];
-  const ways = logChoose(failures - 1, streaks - 1) + logChoose(samples.length - failures + 1, streaks) + Math.log(streaks);
-  return ways - logChoose(samples.length, failures);
+  const failures = failuresIn(samples).length;
+  const streaks = countFailureStreaks(samples);
+  const logWaysToCutStreaks = logChoose(failures - 1, streaks - 1);
+  const logWaysToPlaceStreaks = logChoose(samples.length - failures + 1, streaks);
+  // Multiplying by the number of streaks gives an upper bound that includes the arrangements with fewer streaks.
+  const logArrangements = logWaysToCutStreaks + logWaysToPlaceStreaks + Math.log(streaks);
+  return logArrangements - logChoose(samples.length, failures);
 }
 
 /** If a component is down, several requests in a row fail. */
@@ -28,11 +39,15 @@ const MIN_STREAK_LENGTH = 2;
 
 /** Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead. */
 export const outages: FailurePattern = (samples) => {
-  const [failures, streaks] = [failuresIn(samples).length, countFailureStreaks(samples)];
-  const expectedStreaks = (failures * (samples.length - failures + 1)) / samples.length;
-  if (failures < MIN_STREAK_LENGTH * streaks || 2 * streaks > expectedStreaks) return undefined;
+  const failures = failuresIn(samples).length;
+  const streaks = countFailureStreaks(samples);
+  const streaksIfRandom = (failures * (samples.length - failures + 1)) / samples.length;
+  const areStreaksShort = failures < MIN_STREAK_LENGTH * streaks;
+  const looksRandom = streaks > streaksIfRandom / 2;
+  if (areStreaksShort || looksRandom) return undefined;
   const outageCount = countOutages(samples);
-  const detail = streaks === 1 ? 'all in a row' : `in ${outageCount === 1 ? 'one outage' : `${outageCount} outages`}`;
+  const countText = outageCount === 1 ? 'one outage' : `${outageCount} outages`;
+  const detail = streaks === 1 ? 'all in a row' : `in ${countText}`;
   return { pattern: 'outages', detail, logChance: logChanceOfStreaks(samples) };
 };
 
@@ -41,13 +56,16 @@ export const stopped: FailurePattern = (samples) => {
   const failures = failuresIn(samples);
   const firstEndMs = Math.min(...failures.map(({ toMs }) => toMs));
   const later = samples.filter(({ fromMs }) => fromMs >= firstEndMs);
-  if ((later.length === 0 && failures.length <= MIN_STREAK_LENGTH) || later.some(({ failed }) => !failed)) return undefined;
+  const hasTooLittleEvidence = later.length === 0 && failures.length <= MIN_STREAK_LENGTH;
+  const hasRecovered = later.some(({ failed }) => !failed);
+  if (hasTooLittleEvidence || hasRecovered) return undefined;
   // If earlier failures were followed by a success, a single failure at the end does not show a lasting outage.
   if (failures.length > 1 && samples.at(-2)?.failed === false) return undefined;
   const sinceMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
   const detail = `including every one sent after the first ${(sinceMs / 1000).toFixed(1)} s of the run`;
-  // This streak must be at the end, whereas any other could be anywhere. That makes it less likely to be chance.
-  return { pattern: 'stopped', detail, logChance: logChanceOfStreaks(samples) - Math.log(samples.length - failures.length + 1) };
+  // An ordinary streak could be in any gap between the successes. This streak must be in the last gap, so chance explains it less well.
+  const gaps = samples.length - failures.length + 1;
+  return { pattern: 'stopped', detail, logChance: logChanceOfStreaks(samples) - Math.log(gaps) };
 };
 
 /** Requests that are in flight when a process exits fail within this time of each other. */

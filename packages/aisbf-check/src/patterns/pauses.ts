@@ -3,8 +3,10 @@ import { lengthOf, momentsOf, type Span } from './moments.js';
 /** Clients notice a pause of this length, and no healthy process has one. */
 export const PAUSE_MS = 500;
 
+/** A component needs at least this many separate pauses to stand out. */
 const MIN_PAUSES = 4;
 
+/** Describes how often one component, such as a node, paused while its peers kept responding. */
 export interface Pauses<T extends Span> {
   /** Responses that were late while another component responded in time. */
   readonly late: readonly T[];
@@ -13,13 +15,14 @@ export interface Pauses<T extends Span> {
   readonly longestMs: number;
   /** The number of pauses of the other components while this one responded in time. */
   readonly elsewhere: number;
-  /** True if it pauses clearly more often than the others. Among 3 components that pause equally often, this happens in about 1% of runs. */
+  /** True if the component pauses clearly more often than its peers. Among 3 equal components, that happens by chance in about 1% of runs. */
   readonly standsOut: boolean;
 }
 
 /** Requests that are sent together leave some milliseconds apart. */
 const SLACK_MS = 50;
 
+/** Whether `inner` began no earlier than `outer`, give or take the slack, and ended clearly before `outer`. */
 const isWithin = (inner: Span, outer: Span): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
 /** Returns the late responses during which another component responded in at most half the time. That rules out this machine and its network. */
@@ -31,7 +34,8 @@ export const lateAlone = <T extends Span>(spans: readonly T[], others: readonly 
 /** Counts how often a component paused while others did not, given the time spans of its requests and of theirs. */
 export function pausesOf<T extends Span>(spans: readonly T[], others: readonly Span[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
   const late = lateAlone(spans, others, lateMs);
-  const [moments, elsewhere] = [momentsOf(late), momentsOf(lateAlone(others, spans, lateMs))];
+  const ownPauses = momentsOf(late);
+  const peerPauses = momentsOf(lateAlone(others, spans, lateMs));
   const longestMs = Math.round(Math.max(0, ...late.map(lengthOf)));
-  return { late, moments, longestMs, elsewhere, standsOut: moments >= MIN_PAUSES + 2 * elsewhere };
+  return { late, moments: ownPauses, longestMs, elsewhere: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
 }

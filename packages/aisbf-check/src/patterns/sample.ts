@@ -17,8 +17,9 @@ export interface Sample extends Span {
   /** The size of the request body. */
   readonly bytes?: number;
   readonly isNewConnection?: boolean;
-  /** The node to which a balancer sent it. */
+  /** The node to which the balancer sent the request. */
   readonly upstream?: string | undefined;
+  /** The HTTP request with its response. It is absent for commands to MySQL and Redis. */
   readonly exchange?: Exchange;
 }
 
@@ -31,12 +32,13 @@ export interface DetectedPattern {
   readonly limit?: number;
 }
 
+/** A detected pattern, with a measure of how well the failures fit it. */
 export interface Fit extends DetectedPattern {
-  /** The logarithm of the probability that as many random failures would fit the pattern as well. Lower is more convincing. */
+  /** The logarithm of the probability that random failures would fit the pattern equally well. Lower is more convincing. */
   readonly logChance: number;
 }
 
-/** Detects one pattern in requests of which some failed, given in the order of sending. Returns undefined if they do not fit it. */
+/** A detector of one pattern. It gets the requests in the order of sending, and returns undefined if their failures do not fit. */
 export type FailurePattern = (samples: readonly Sample[]) => Fit | undefined;
 
 export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ failed }) => failed);
@@ -48,9 +50,13 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   `requests below ${pathRoot(path)}`,
 ];
 
-const describeFailure = ({ lost, reading }: Exchange): string =>
-  lost === undefined ? `HTTP ${reading.status} "${shortened(reading.words, MAX_ERROR_LENGTH)}"` : `no response (${lost})`;
+function describeFailure({ lost: networkError, reading: response }: Exchange): string {
+  if (networkError !== undefined) return `no response (${networkError})`;
+  const { status, words: errorText } = response;
+  return `HTTP ${status} "${shortened(errorText, MAX_ERROR_LENGTH)}"`;
+}
 
+/** Reduces an HTTP request and its response to a sample. The caller decides whether it counts as failed. */
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;
   return {

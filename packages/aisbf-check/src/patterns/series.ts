@@ -6,6 +6,10 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { type Sample, sampleOf } from './sample.js';
 import { storeSamples } from './store-samples.js';
 
+// Attributes each request of a run to the components that it passed through, so that failures can be counted for each component.
+// An exchange is an HTTP request with its result: `lost` is the network error, and `reading` is the parsed response, whose `author` is the
+// component that produced it. A sample is an exchange reduced to its times and whether it failed.
+
 /** Where requests can fail: at a component, or on the link between two. A link lists the calling component first. */
 export type Site = readonly [Component] | readonly [Component, Component];
 
@@ -15,12 +19,15 @@ export interface Series {
   readonly samples: readonly Sample[];
 }
 
-type SiteSample = readonly [Site, Sample];
+interface SiteSample {
+  readonly site: Site;
+  readonly sample: Sample;
+}
 
 const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
-/** Whether an exchange reveals nothing about the cluster: this machine or the proxy failed, or we aborted a response that was too large. */
+/** Whether an exchange reveals nothing about the cluster: this machine (`observer`) or the proxy failed, or the response was too large. */
 export const isUninformative = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
 
 /** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
@@ -32,56 +39,72 @@ export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluste
 /** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
 function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
   const { status = 0 } = reading;
+  // A provider's rate limit is not the node's, and the token of kind `rate-limit` exists to be limited.
   if (status === 429) return reading.author !== 'provider' && request.bearer.kind !== 'rate-limit';
-  return lost !== undefined || ((status >= 500 || status === 413) && reading.isFromGateway);
+  const isGatewayError = (status >= 500 || status === 413) && reading.isFromGateway;
+  return lost !== undefined || isGatewayError;
 }
 
 const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
 
+interface Dependency {
+  readonly component: Component;
+  readonly failed: boolean;
+}
+
 /** Returns the dependencies that the node used for an exchange, each with whether it failed. */
-function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly (readonly [Component, boolean])[] {
+function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Dependency[] {
   const { request, reading, lost } = exchange;
-  const [id] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
+  const [providerId] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
   const hangs = lost === 'headers-timeout';
-  const isStalled = lost === 'body-timeout' && request.chat?.stream === true;
-  const callsProvider = id !== undefined && (hangs || isStalled || reading.author === 'provider');
-  const queriesMysql = needsTokenLookup(request, cluster) && (hangs ? request.chat === undefined : !failsBeforeHandling(exchange));
-  return [
-    ...(queriesMysql ? [[MYSQL, hangs || isInternalError(exchange)] as const] : []),
-    ...(callsProvider ? [[{ kind: 'provider', id }, reading.meaning.code !== 'completed'] as const] : []),
-  ];
+  const isStreamStalled = lost === 'body-timeout' && request.chat?.stream === true;
+  const dependencies: Dependency[] = [];
+  // A chat that hangs is attributed to its provider. Any other request that hangs is attributed to MySQL.
+  const mayHaveReachedMysql = hangs ? request.chat === undefined : !failsBeforeHandling(exchange);
+  if (needsTokenLookup(request, cluster) && mayHaveReachedMysql) {
+    dependencies.push({ component: MYSQL, failed: hangs || isInternalError(exchange) });
+  }
+  const hasReachedProvider = hangs || isStreamStalled || reading.author === 'provider';
+  if (providerId !== undefined && hasReachedProvider) {
+    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: reading.meaning.code !== 'completed' });
+  }
+  return dependencies;
 }
 
 /** Returns one sample for each site that the exchange passed through. */
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   const { request, path, reading } = exchange;
   // The author of an error is unknown for dashboard pages, so it cannot be attributed to a site.
-  if (request.to.kind === 'neighbour' || isUninformative(exchange) || ((reading.status ?? 0) >= 500 && reading.author === 'unknown'))
-    return [];
+  const isErrorOfUnknownAuthor = (reading.status ?? 0) >= 500 && reading.author === 'unknown';
+  const goesToOtherCluster = request.to.kind === 'neighbour';
+  if (goesToOtherCluster || isUninformative(exchange) || isErrorOfUnknownAuthor) return [];
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
-  if (node === undefined) return [[[BALANCER], clientSample]];
-  const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(([component, failed]): readonly SiteSample[] => {
-    const { key, fromMs, toMs, said = '' } = failed ? sampleOf(exchange, true) : clientSample;
-    const sample = { key, fromMs, toMs, failed, said, exchange, kinds: component === MYSQL ? ['reads'] : [] };
+  if (node === undefined) return [{ site: [BALANCER], sample: clientSample }];
+  const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(({ component, failed }): readonly SiteSample[] => {
+    const { key, fromMs, toMs, said: errorText = '' } = failed ? sampleOf(exchange, failed) : clientSample;
+    const sample = { key, fromMs, toMs, failed, said: errorText, exchange, kinds: component === MYSQL ? ['reads'] : [] };
     return [
-      [[component], sample],
-      [[node, component], sample],
+      { site: [component], sample },
+      { site: [node, component], sample },
     ];
   });
-  const nodeSample = isInternalError(exchange) && !needsTokenLookup(request, cluster) ? sampleOf(exchange, true) : clientSample;
+  // An internal error counts against the node only if MySQL cannot have caused it.
+  const isNodeError = isInternalError(exchange) && !needsTokenLookup(request, cluster);
+  const nodeSample = isNodeError ? sampleOf(exchange, isNodeError) : clientSample;
   const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
-  return [...balancerSites.map((site): SiteSample => [site, clientSample]), [[node], nodeSample], ...dependencySamples];
+  const balancerSamples = balancerSites.map((site) => ({ site, sample: clientSample }));
+  return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];
 }
 
 /** Groups the requests of a run by component and by link. A request appears in the series of every site that it passed through. */
 export function seriesOf(observations: readonly Observation[], cluster: Cluster): readonly Series[] {
   const siteSamples = [
     ...httpExchanges(observations).flatMap((exchange) => samplesBySite(exchange, cluster)),
-    ...storeSamples(observations).map((sample): SiteSample => [[{ kind: 'store', id: sample.store }], sample]),
+    ...storeSamples(observations).map((sample): SiteSample => ({ site: [{ kind: 'store', id: sample.store }], sample })),
   ];
   const seriesBySite = new Map<string, { site: Site; samples: Sample[] }>();
-  for (const [site, sample] of siteSamples.sort(([, a], [, b]) => a.fromMs - b.fromMs)) {
+  for (const { site, sample } of siteSamples.sort((a, b) => a.sample.fromMs - b.sample.fromMs)) {
     const name = site.map(({ kind, id }) => `${kind} ${id}`).join();
     const series = seriesBySite.get(name) ?? { site, samples: [] };
     seriesBySite.set(name, series);

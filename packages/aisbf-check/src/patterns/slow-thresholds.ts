@@ -6,7 +6,7 @@ export const SLOW_THRESHOLDS_MS = {
   response: 200,
   /** A login takes several round trips and some computing, which alone takes 200 ms on a busy machine. */
   mysqlLogin: 350,
-  /** A chat gets a side probe after this time. A side probe that waits as long shows a node that stands still. */
+  /** After this time a trivial request is sent to the chat's node. If that request waits as long, the whole node is blocked. */
   chat: 1000,
   /** A response that counts against its component even though this machine was busy. */
   responseOnBusyMachine: 1000,
@@ -22,7 +22,7 @@ const MIN_SLOWDOWN_FACTOR = 5;
 /**
  * The one definition of "slow": a duration reaches its threshold, and is several times that of comparable components.
  *
- * @param othersMs what comparable components took; the default compares with nothing
+ * @param othersMs how long comparable components took; with the default of 0 only the threshold counts
  */
 export const isSlow = (ms: number, threshold: SlowThreshold, othersMs = 0, factor = MIN_SLOWDOWN_FACTOR): boolean =>
   ms >= SLOW_THRESHOLDS_MS[threshold] && ms >= factor * othersMs;

@@ -1,22 +1,23 @@
 import { isMeanwhile, lengthOf, type Span } from './moments.js';
 import { isSlow, type SlowThreshold } from './slow-thresholds.js';
 
-/** Fewer slow responses may all come from one pause. */
+/** A component is called slow only after this many slow responses. Fewer may all come from one pause. */
 export const FEWEST_SLOW = 6;
 
 /** The evidence that a component is slow for every request. */
 export interface Slowness<T extends Span> {
-  /** Its quickest responses. They are so many that no single pause of this machine can have delayed them all. */
+  /** The component's quickest responses. There are enough of them that a single pause of this machine cannot have delayed them all. */
   readonly quickest: readonly T[];
-  /** The number of its responses. */
+  /** The total number of the component's responses. */
   readonly of: number;
-  /** The duration of its quickest response, and of the quickest response of other components in the same seconds. */
+  /** The duration of the component's quickest response. */
   readonly ms: number;
+  /** The duration of the quickest response of any other component in the same seconds. */
   readonly othersMs: number;
 }
 
 export interface SlownessLimits {
-  /** The least number of responses. */
+  /** The minimum number of responses that is needed for a result. */
   readonly fewest?: number;
   readonly threshold?: SlowThreshold;
 }
@@ -35,7 +36,9 @@ export function slownessOf<T extends Span>(
   const quickest = quickestFirst(responses).slice(0, fewest);
   const ms = Math.round(Math.min(...quickest.map(lengthOf)));
   if (responses.length < fewest || !isSlow(ms, threshold)) return undefined;
-  const control = quickestFirst(others).find((other) => responses.some((response) => isMeanwhile(response, other)));
-  const othersMs = control === undefined ? ms : Math.round(lengthOf(control));
+  const overlapsAResponse = (other: Span): boolean => responses.some((response) => isMeanwhile(response, other));
+  const baseline = quickestFirst(others).find(overlapsAResponse);
+  // Without a baseline the component is compared with itself, and so is not slow.
+  const othersMs = baseline === undefined ? ms : Math.round(lengthOf(baseline));
   return isSlow(ms, threshold, othersMs) ? { quickest, of: responses.length, ms, othersMs } : undefined;
 }

@@ -2,11 +2,16 @@ import { partition } from 'es-toolkit';
 import { failuresIn, type Sample } from './sample.js';
 import type { Series } from './series.js';
 
+// Locates the origin of failures. A site is a component (a node, the balancer, MySQL, Redis) or the link between two components.
+// A series holds the requests, called samples, that reached one site.
+
 /** Fewer failures may be chance, wherever they occur. */
 const MIN_FAILURES = 3;
 /** A site is an outlier if it has this many times the failures of all its peers together. */
 const OUTLIER_FACTOR = 10;
 
+const everyRequest = (): boolean => true;
+/** Whether the request went straight to a node, and not through the balancer. */
 const isDirect = ({ exchange }: Sample): boolean => exchange?.request.to.kind === 'node';
 /** Chats do not count against a node, because their provider may be at fault. */
 const isRead = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
@@ -14,10 +19,13 @@ const isRead = ({ exchange }: Sample): boolean => exchange?.request.chat === und
 const countFailures = (seriesList: readonly Series[], isCounted: (sample: Sample) => boolean): number =>
   seriesList.reduce((sum, { samples }) => sum + failuresIn(samples).filter(isCounted).length, 0);
 
-/** Whether our own commands to the store fail. They have no HTTP exchange. A run sends few writes, so 2 failed writes are enough. */
+/** A run sends few writes, so this many failed writes are enough. */
+const MIN_FAILED_WRITES = 2;
+
+/** Whether the commands that this tool sends straight to MySQL or Redis fail. Those samples have no HTTP exchange. */
 const failsDirectly = (store: Series): boolean =>
   countFailures([store], ({ exchange }) => exchange === undefined) >= MIN_FAILURES ||
-  countFailures([store], ({ kinds }) => kinds.includes('writes')) > 1;
+  countFailures([store], ({ kinds }) => kinds.includes('writes')) >= MIN_FAILED_WRITES;
 
 /** Returns the peer that has nearly all of the failures, if there is one. */
 function outliersAmong(peers: readonly Series[], isCounted: (sample: Sample) => boolean): readonly Series[] {
@@ -36,12 +44,16 @@ export function sourcesIn(allSeries: readonly Series[]): readonly Series[] {
   const [failingStores, healthyStores] = partition(ofKind('store'), failsDirectly);
   const nodes = outliersAmong(ofKind('node'), (sample) => isDirect(sample) && isRead(sample));
   const isMysqlHealthy = healthyStores.some(({ site }) => site[0].id === 'mysql');
+  // The link from a node to MySQL is a suspect only if MySQL and the nodes themselves are healthy.
   const storeLinks = isMysqlHealthy && nodes.length === 0 ? outliersAmong(ofKind('node,store'), isDirect) : [];
   // The balancer and its links are suspects only if no direct request to a node failed.
-  const balancerFailures = countFailures(ofKind('node'), isDirect) > 0 ? 0 : countFailures(ofKind('balancer'), () => true);
-  const upstreamLinks = outliersAmong(ofKind('balancer,node'), () => true).filter(
+  const hasDirectFailures = countFailures(ofKind('node'), isDirect) > 0;
+  const balancerFailures = hasDirectFailures ? 0 : countFailures(ofKind('balancer'), everyRequest);
+  const upstreamLinks = outliersAmong(ofKind('balancer,node'), everyRequest).filter(
     ({ samples }) => failuresIn(samples).length === balancerFailures,
   );
-  const balancerSites = upstreamLinks.length > 0 || balancerFailures < MIN_FAILURES ? upstreamLinks : ofKind('balancer');
+  // The balancer itself is at fault only if no single link to a node explains all of its failures.
+  const isBalancerAtFault = upstreamLinks.length === 0 && balancerFailures >= MIN_FAILURES;
+  const balancerSites = isBalancerAtFault ? ofKind('balancer') : upstreamLinks;
   return [...failingStores, ...nodes, ...storeLinks, ...balancerSites];
 }

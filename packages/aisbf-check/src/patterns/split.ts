@@ -2,13 +2,18 @@ import { minBy } from 'es-toolkit';
 import { logChoose } from './chance.js';
 import { failuresIn, type Sample } from './sample.js';
 
-/** The share of failures that may lack the property. A run does not record every request, so a few may seem to have no cause. */
-const MAX_UNEXPLAINED_SHARE = 0.1;
+// Tests whether a property of requests, such as a large body, explains which requests failed. A sample is one request.
 
+/** At most this share of the failures may lack the property. A run does not record every request, so a few may seem to have no cause. */
+const MAX_UNEXPLAINED_SHARE = 0.1;
+/** At most this share of the requests without the property may fail. */
+const MAX_FAILURE_RATE_WITHOUT_PROPERTY = 0.25;
+
+/** Describes how well a property separates the failed requests from the successful ones. */
 export interface Split {
   /** The failure rate of the requests that have the property. */
   readonly share: number;
-  /** The logarithm of the probability that random failures would be separated as well. */
+  /** The logarithm of the probability that the property would separate random failures equally well. */
   readonly logChance: number;
 }
 
@@ -27,13 +32,15 @@ export function splitBy(
   const failures = failuresIn(samples).length;
   const explained = failuresIn(atRisk).length;
   const unexplained = failures - explained;
-  if (explained === 0 || notAtRisk === 0 || unexplained > Math.min(MAX_UNEXPLAINED_SHARE * failures, notAtRisk / 4)) return undefined;
+  const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * notAtRisk);
+  if (explained === 0 || notAtRisk === 0 || unexplained > maxUnexplained) return undefined;
+  // Counts the arrangements of failures that fit at least this well, for any of the tested properties.
   const logEquallyGoodSplits =
     logChoose(atRisk.length, explained) + logChoose(notAtRisk, unexplained) + Math.log(candidates * (1 + unexplained));
   return { share: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
 }
 
-/** The assumed number of thresholds that random failures could have fitted. */
+/** The correction for multiple comparisons assumes that this many thresholds were tested. */
 const CANDIDATE_THRESHOLDS = 10;
 
 /**
@@ -45,10 +52,13 @@ export function findFailureThreshold(
   values: readonly number[],
 ): (Split & { readonly limit: number }) | undefined {
   const failing = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
-  const splits = [...new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length))].flatMap((limit) => {
+  // A few failures may stay unexplained, so each of the lowest failing values could be the threshold.
+  const candidateLimits = new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length));
+  const splits: (Split & { readonly limit: number })[] = [];
+  for (const limit of candidateLimits) {
     const split = splitBy(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
-    return split === undefined ? [] : { ...split, limit };
-  });
+    if (split !== undefined) splits.push({ ...split, limit });
+  }
   return minBy(splits, ({ logChance }) => logChance);
 }
 

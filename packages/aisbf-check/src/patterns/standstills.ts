@@ -1,16 +1,27 @@
 import type { Observation } from '../model/observation.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from './slow-thresholds.js';
 
-/** A chat gets a side probe after this time. A side probe that waits as long shows a node that stands still. */
+// When a chat is slow, the runner sends a trivial request, the side probe, to the same node. If the side probe has to wait too, the whole
+// node is blocked: a standstill. If the side probe returns at once, only the chat is slow.
+
+/** The side probe is sent when a chat has waited this long. */
 export const SLOW_CHAT_MS = SLOW_THRESHOLDS_MS.chat;
 
-/** True if the node left a trivial request waiting beside this chat. */
+/** True if the side probe of this chat had to wait. */
 export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(sideProbe?.waitedMs ?? 0, 'chat');
 
-/** True if the node answered the trivial request at once, and the chat went on for long after that. */
-export const showsResponsiveNode = ({ sideProbe, atMs, durationMs }: Observation): boolean =>
-  sideProbe !== undefined && !isSlow(sideProbe.waitedMs, 'chat') && sideProbe.atMs + 2 * SLOW_CHAT_MS <= atMs + durationMs;
+/** The chat must outlast the start of its side probe by this long. Otherwise the end of the chat may have released the side probe. */
+const MIN_CHAT_REMAINDER_MS = 2 * SLOW_CHAT_MS;
 
-/** True if more than one node stood still beside a chat, which no fault of a single node explains. */
-export const severalNodesStoodStill = (observations: readonly Observation[]): boolean =>
-  new Set(observations.filter(showsStandstill).map(({ question }) => question.factors.node)).size > 1;
+/** True if the node responded to the side probe at once, and the chat went on for long after that. */
+export function showsResponsiveNode({ sideProbe, atMs: chatStartMs, durationMs }: Observation): boolean {
+  if (sideProbe === undefined || isSlow(sideProbe.waitedMs, 'chat')) return false;
+  return sideProbe.atMs + MIN_CHAT_REMAINDER_MS <= chatStartMs + durationMs;
+}
+
+/** True if more than one node had a standstill, which no fault of a single node explains. */
+export function severalNodesStoodStill(observations: readonly Observation[]): boolean {
+  // `factors` labels a request with its node, identity and route.
+  const blockedNodes = observations.filter(showsStandstill).map(({ question: request }) => request.factors.node);
+  return new Set(blockedNodes).size > 1;
+}

@@ -2,62 +2,85 @@ import type { ErrorClass, Observation, Outcome, StoreWatch } from '../model/obse
 import type { ProbeRequest, ReadRequest } from '../model/probe-request.js';
 import type { Sample } from './sample.js';
 
+// Turns the commands that a run sent to MySQL and Redis into samples: one record for each command, with its times and whether it failed.
+// "The watch" is a background task that polls Redis throughout the run.
+
 export type StoreSample = Sample & { readonly store: 'mysql' | 'redis' };
 
-/** These errors are caused by the account in the cluster file or by this machine, and not by the store. */
+/** These errors are caused by the account in the cluster file or by this machine (`observer`), and not by the store. */
 const CLIENT_SIDE_ERRORS: readonly ErrorClass[] = ['store-rejected', 'store-denied', 'store-tls', 'store-unknown-database', 'observer'];
 
+/** Returns whether the command counts among the reads or the writes. Commands that touch no data count as neither. */
 function kindsOf(request: ReadRequest): readonly string[] {
   if (request.kind === 'redis') return request.op.name === 'time' || request.op.name === 'watch' ? [] : ['reads'];
   if (/^\s*SHOW/.test(request.sql)) return [];
   return /^\s*SELECT/.test(request.sql) ? ['reads'] : ['writes'];
 }
 
-/** Whether the request only starts or reads the watch, a background poll of Redis. The round trips of the watch are counted separately. */
+/** Whether the request only starts the watch or fetches its results. The polls of the watch become samples in `watchSamples`. */
 const isAboutWatch = (request: ReadRequest, { kind }: Outcome): boolean =>
   request.kind === 'redis' && request.op.name.startsWith('watch') && kind === 'answered';
 
-/** MySQL's error 1792 rejects a write in a read-only session, which is intended. */
+const MYSQL_WRITE_IN_READ_ONLY_SESSION = 1792;
+
+/** Whether MySQL rejected a write that was sent as a read. The read-only session is meant to do that. */
 const isRefusedOnPurpose = (request: ReadRequest, outcome: Outcome): boolean =>
-  request.effect === 'read' && outcome.kind === 'unanswered' && outcome.errorNumber === 1792;
+  request.effect === 'read' && outcome.kind === 'unanswered' && outcome.errorNumber === MYSQL_WRITE_IN_READ_ONLY_SESSION;
 
-type Step = readonly [request: ProbeRequest | undefined, outcome: Outcome, isLast?: true];
+interface Step {
+  readonly request: ProbeRequest | undefined;
+  readonly outcome: Outcome;
+  /** True for a read at the very end of a probe. */
+  readonly isLast?: true;
+}
 
-/** Returns the steps of a probe that have their own outcome. For a probe with several steps, these are its writes and its final reads. */
+/**
+ * Returns the steps of a probe that have their own outcome. Most probes are one step. A `convergence` probe makes several changes, and a
+ * `bracket` probe writes test data first and reads the store at its end.
+ */
 function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
-  const answer = outcome.kind === 'answered' ? outcome.answer : undefined;
+  const response = outcome.kind === 'answered' ? outcome.answer : undefined;
   if (request.kind === 'convergence') {
-    const outcomes = answer?.kind === 'convergence' ? answer.changes.map((change) => change.made) : [outcome];
-    return outcomes.map((changeOutcome, index) => [request.changes[index]?.make, changeOutcome]);
+    const outcomes = response?.kind === 'convergence' ? response.changes.map((change) => change.made) : [outcome];
+    return outcomes.map((changeOutcome, index) => ({ request: request.changes[index]?.make, outcome: changeOutcome }));
   }
-  if (request.kind !== 'bracket') return [[request, outcome]];
-  const after = answer?.kind === 'bracket' ? answer.after : [];
-  return [[request.setup[0], outcome], ...after.map((step, index): Step => [request.after[index]?.read, step.outcome, true])];
+  if (request.kind !== 'bracket') return [{ request, outcome }];
+  const finalResults = response?.kind === 'bracket' ? response.after : [];
+  const finalReads = finalResults.map(
+    (result, index): Step => ({ request: request.after[index]?.read, outcome: result.outcome, isLast: true }),
+  );
+  return [{ request: request.setup[0], outcome }, ...finalReads];
 }
 
 function samplesOf(observation: Observation): readonly StoreSample[] {
-  const { question, atMs, durationMs } = observation;
-  return stepsOf(observation).flatMap(([request, outcome, isLast]) => {
-    if ((request?.kind !== 'sql' && request?.kind !== 'redis') || outcome.kind === 'withheld') return [];
+  const { question: probe, atMs, durationMs } = observation;
+  const toMs = atMs + durationMs;
+  const samples: StoreSample[] = [];
+  for (const { request, outcome, isLast } of stepsOf(observation)) {
+    if (request?.kind !== 'sql' && request?.kind !== 'redis') continue;
+    const wasSkipped = outcome.kind === 'withheld';
+    if (wasSkipped || isAboutWatch(request, outcome) || isRefusedOnPurpose(request, outcome)) continue;
     const failed = outcome.kind === 'unanswered';
-    if (isAboutWatch(request, outcome) || isRefusedOnPurpose(request, outcome) || (failed && CLIENT_SIDE_ERRORS.includes(outcome.class)))
-      return [];
-    const toMs = atMs + durationMs;
+    if (failed && CLIENT_SIDE_ERRORS.includes(outcome.class)) continue;
     const errorText = failed ? { said: `"${outcome.message}"` } : {};
     const store = request.kind === 'sql' ? 'mysql' : 'redis';
-    return { store, key: question.key, fromMs: isLast ? toMs : atMs, toMs, failed, kinds: kindsOf(request), ...errorText };
-  });
+    samples.push({ store, key: probe.key, fromMs: isLast ? toMs : atMs, toMs, failed, kinds: kindsOf(request), ...errorText });
+  }
+  return samples;
 }
 
 const watchIn = ({ outcome }: Observation): StoreWatch | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
 
+/** Returns one sample for each poll of the watch. */
 function watchSamples(observation: Observation | undefined): readonly StoreSample[] {
   const watch = observation && watchIn(observation);
   if (observation === undefined || watch === undefined) return [];
   const beganMs = observation.atMs + observation.durationMs - watch.forMs;
-  const said = `"${[...watch.lost.words, ...watch.writes.words][0] ?? 'no reply'}"`;
-  return (watch.looks ?? []).map(([sentMs, tookMs, kind, failed]) => {
+  const errorMessages = [...watch.lost.words, ...watch.writes.words];
+  const errorText = `"${errorMessages[0] ?? 'no reply'}"`;
+  const { looks: polls = [] } = watch;
+  return polls.map(([sentMs, tookMs, kind, failed]) => {
     const fromMs = beganMs + sentMs;
     return {
       store: 'redis',
@@ -66,7 +89,7 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
       toMs: fromMs + tookMs,
       failed,
       kinds: [kind],
-      ...(failed ? { said } : {}),
+      ...(failed ? { said: errorText } : {}),
     };
   });
 }

@@ -18,9 +18,9 @@ export interface ContractChoice {
   readonly why: string;
 }
 
-const NOBODY: Bearer = { kind: 'none' };
+const NO_TOKEN: Bearer = { kind: 'none' };
 
-function get(node: string, path: string, bearer: Bearer): HttpRequest {
+function buildGetRequest(node: string, path: string, bearer: Bearer): HttpRequest {
   const to: Destination = { kind: 'node', id: node };
   const parts = { to, bearer, method: 'GET' as const, path };
   const health = path === '/health' ? { health: true } : {};
@@ -48,31 +48,28 @@ export function contractRequests(cluster: Cluster): readonly HttpRequest[] {
   return cluster.nodes
     .filter((node) => node.drain === undefined)
     .flatMap(({ id }) => [
-      ...['/', '/health', '/version'].map((path) => get(id, path, NOBODY)),
-      ...tokensOf(cluster).map((bearer) => get(id, '/version', bearer)),
+      ...['/', '/health', '/version'].map((path) => buildGetRequest(id, path, NO_TOKEN)),
+      ...tokensOf(cluster).map((bearer) => buildGetRequest(id, '/version', bearer)),
     ]);
 }
 
-function sightingOf(node: string, cluster: Cluster, seen: Responses): NodeTraits {
+/** Collects what a node's responses reveal: its version, and which endpoints are open without a token. */
+function readNodeTraits(node: string, cluster: Cluster, responses: Responses): NodeTraits {
   const viewOf = (path: string, bearer: Bearer) => {
-    const response = httpResponseOf(seen.get(get(node, path, bearer).key));
+    const response = httpResponseOf(responses.get(buildGetRequest(node, path, bearer).key));
     return response && responseView(response);
   };
-  const healthObservation = seen.get(get(node, '/health', NOBODY).key);
+  const healthObservation = responses.get(buildGetRequest(node, '/health', NO_TOKEN).key);
   const health = healthObservation && readResponse(healthObservation.question, healthObservation.outcome);
-  const anonymousVersion = viewOf('/version', NOBODY);
-  const root = viewOf('/', NOBODY)?.json;
-  const version = [...tokensOf(cluster), NOBODY]
+  const anonymousVersion = viewOf('/version', NO_TOKEN);
+  const root = viewOf('/', NO_TOKEN)?.json;
+  const version = [...tokensOf(cluster), NO_TOKEN]
     .map((bearer) => versionOf(viewOf('/version', bearer)?.json))
     .find((candidate) => candidate !== undefined);
-  return {
-    node,
-    ...omitUndefined({ root, version }),
-    ...(health?.status === undefined
-      ? {}
-      : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway }),
-    ...(anonymousVersion === undefined ? {} : { versionOpen: anonymousVersion.status === 200 }),
-  };
+  const healthAccess =
+    health?.status === undefined ? {} : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway };
+  const versionAccess = anonymousVersion === undefined ? {} : { versionOpen: anonymousVersion.status === 200 };
+  return { node, ...omitUndefined({ root, version }), ...healthAccess, ...versionAccess };
 }
 
 function versionOf(json: unknown): string | undefined {
@@ -83,21 +80,21 @@ function versionOf(json: unknown): string | undefined {
 const variantOf = ({ openHealth }: Decision): Variant => (openHealth === undefined ? {} : { openHealth });
 
 /**
- * Detects the contract from the nodes' responses. A declared contract is kept, and only its release is detected. Whatever the file says, a
- * sidecar or an ingress may serve `/health` itself, and then that endpoint shows nothing about a token.
+ * Detects the contract from the nodes' responses. If the cluster file names a contract, that contract is kept and only its release is
+ * detected. In either case a sidecar or an ingress may serve `/health` without checking tokens, which is noted as `openHealth`.
  */
-export function detectContract(cluster: Cluster, seen: Responses): ContractChoice {
+export function detectContract(cluster: Cluster, responses: Responses): ContractChoice {
   const nodes = cluster.nodes.filter((node) => node.drain === undefined);
-  const sightings = nodes.map((node) => sightingOf(node.id, cluster, seen));
+  const nodeTraits = nodes.map((node) => readNodeTraits(node.id, cluster, responses));
   const declared = declaredContract(cluster);
   if (declared !== undefined) {
-    if (cluster.contract !== 'aisbf-0.99' || !isHealthIntercepted(sightings)) return declared;
+    if (cluster.contract !== 'aisbf-0.99' || !isHealthIntercepted(nodeTraits)) return declared;
     return {
       contract: contractFor('aisbf-0.99', cluster.release, { openHealth: true }),
       why: `${declared.why}; something in front of most nodes responds to /health`,
     };
   }
-  const decision = decideContract(sightings);
+  const decision = decideContract(nodeTraits);
   if (cluster.contract === 'auto') {
     const release = decision.contract === 'aisbf-0.99' ? (cluster.release ?? decision.release) : decision.release;
     return { contract: contractFor(decision.contract, release, variantOf(decision)), why: decision.why };
@@ -109,6 +106,7 @@ export function detectContract(cluster: Cluster, seen: Responses): ContractChoic
   };
 }
 
+/** Returns the event that stores the choice in the run record. */
 export const decidedEvent = ({ contract, why }: ContractChoice): ContractDecided => ({
   type: 'contract-decided',
   contract: contract.id,

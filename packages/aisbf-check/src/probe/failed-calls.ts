@@ -4,15 +4,20 @@ import { possibleTargetsOf } from './scheduler/required-locks.js';
 import { chatResultOf } from './targets/chat-result.js';
 import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
 
-/** Returns the calls of a run that failed at a provider. A later run that is given them does not put that provider into cooldown. */
+/**
+ * Returns the pairs of node and provider whose chats failed in a run. A later run avoids these pairs, because further failures would make
+ * the node disable the provider for a while (a cooldown).
+ */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {
-  const calls = observations.flatMap(({ question, outcome }) => {
-    if (question.kind !== 'http' || question.chat === undefined) return [];
-    const result = chatResultOf(question, outcome);
+  const calls = observations.flatMap(({ question: request, outcome }) => {
+    if (request.kind !== 'http' || request.chat === undefined) return [];
+    const result = chatResultOf(request, outcome);
     if (result === undefined || !countsAgainstProvider(result)) return [];
-    const { sentinel, providers = sentinel === undefined ? [] : [sentinel] } = question.chat;
+    // If the providers behind a route are unknown, the name of the route stands in for them.
+    const { sentinel: routeName } = request.chat;
+    const providers = request.chat.providers ?? (routeName === undefined ? [] : [routeName]);
     const servedBy = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
-    const nodes = servedBy === undefined ? possibleTargetsOf(question, started.cluster) : [servedBy];
+    const nodes = servedBy === undefined ? possibleTargetsOf(request, started.cluster) : [servedBy];
     return nodes.flatMap((node) => providers.map((provider) => ({ node, provider })));
   });
   return uniqBy(calls, ({ node, provider }) => JSON.stringify([node, provider]));

@@ -5,7 +5,7 @@ import type { RunRecord } from '../record/events.js';
 /** Describes the requests in flight: `long` if all have waited for a while, `flowing` if some were only just sent. */
 export type Waiting = 'long' | 'flowing';
 
-/** A snapshot of a running run. It is taken only when no probe is in flight whose timing a short pause of this process would distort. */
+/** A snapshot of a run in progress. Taking it pauses this process, so it is taken only when no timed probe would be distorted. */
 export interface Interim {
   /** The record as it would be if the run were interrupted now. */
   readonly record: RunRecord;
@@ -20,7 +20,8 @@ export interface Interim {
 /** Inspects snapshots of a run before it ends, for example to report findings early. */
 export interface InterimReader {
   /**
-   * Returns true if a snapshot is worth its cost, `atMs` into the run.
+   * Returns true if a snapshot should be taken now.
+   * @param atMs milliseconds since the run began
    * @param isIdle true if no probe is pending at all
    */
   isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;

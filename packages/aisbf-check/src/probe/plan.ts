@@ -17,16 +17,17 @@ export const MAX_REPEATED_REQUESTS = 48;
 /** Maps fields of a test case to the wanted values. A test case that lacks a listed field is not selected. */
 export type Selection = Readonly<Record<string, readonly string[]>>;
 
-/** The test cases of a run (`cells`), and the most that they can send. */
+/** The test cases of a run, and the most that they can send. */
 export interface Plan {
+  /** The test cases. Each item holds a check and one of its test cases (`cell`). */
   readonly cells: readonly PlannedCase[];
   readonly notApplicable: Planned['notApplicable'];
   readonly worstCase: Cost;
   /** The worst-case cost of each test case, in the order of `cells`. */
   readonly costs: readonly Cost[];
-  /** Set for a shard: which test cases of the whole run it has. */
+  /** Set if this is the plan of one shard. It lists the indexes (`places`) of the shard's test cases in the plan of the whole run. */
   readonly share?: Planned['share'];
-  /** See {@link Planned}. */
+  /** Set if chats were dropped to fit the budget. It is the number of completions that would have covered all of them. */
   readonly completionsForAll?: number;
 }
 
@@ -59,45 +60,51 @@ function guarded<T>(check: Check, action: string, problem: ReportProblem, work: 
   }
 }
 
+const ignoreProblem: ReportProblem = () => undefined;
+
 const whyNotApplicable = (check: Check, ctx: CheckContext, problem: ReportProblem): string | undefined =>
   guarded(check, 'tell whether it applies:', problem, () => check.notApplicable(ctx), undefined);
 
-const casesOf = (check: Check, ctx: CheckContext, selection: Selection | undefined, problem: ReportProblem): readonly TestCase[] =>
-  guarded<readonly TestCase[]>(check, 'plan', problem, () => check.cells(ctx), [{ check: check.id }]).filter((testCase) =>
-    selects(selection, testCase),
-  );
+function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, problem: ReportProblem): readonly TestCase[] {
+  const placeholder: readonly TestCase[] = [{ check: check.id }];
+  const testCases = guarded(check, 'plan', problem, () => check.cells(ctx), placeholder);
+  return testCases.filter((testCase) => selects(selection, testCase));
+}
 
 /** Returns true if the selection leaves any test case. This is cheaper than a whole plan. */
 export const selectsAnyCase = (checks: readonly Check[], ctx: CheckContext, selection: Selection | undefined): boolean =>
   checks.some(
-    (check) => whyNotApplicable(check, ctx, () => undefined) === undefined && casesOf(check, ctx, selection, () => undefined).length > 0,
+    (check) => whyNotApplicable(check, ctx, ignoreProblem) === undefined && casesOf(check, ctx, selection, ignoreProblem).length > 0,
   );
 
 /** Returns the worst-case cost of each test case. A probe that several test cases share is counted once. */
 function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, problem: ReportProblem): readonly Cost[] {
   const free: Cost = { requests: 0, completions: 0 };
-  // These checks pay for probes that other checks reuse (`asksAs`).
-  const payers = new Set(cases.flatMap(({ check: { asksAs: sendsAs } }) => sendsAs ?? []));
-  const planned = new Set(cases.flatMap(({ check, cell }) => (payers.has(check.id) ? [caseId(cell)] : [])));
-  const isPaid = ({ asksAs: sendsAs }: Check, testCase: TestCase): boolean =>
-    sendsAs !== undefined && planned.has(caseId({ ...testCase, check: sendsAs }));
-  const shared = new Set<string>();
-  const isShared = (check: Check, testCase: TestCase): boolean => {
+  // A check's `asksAs` names another check that sends the same probes. If both are planned, only that other check is charged.
+  const payingChecks = new Set(cases.map(({ check }) => check.asksAs));
+  const payingCases = new Set(cases.filter(({ check }) => payingChecks.has(check.id)).map(({ cell: testCase }) => caseId(testCase)));
+  const isPaidByOtherCheck = ({ asksAs: payingCheck }: Check, testCase: TestCase): boolean =>
+    payingCheck !== undefined && payingCases.has(caseId({ ...testCase, check: payingCheck }));
+  // Test cases of one check share their probes if `sharesCost` gives them the same name. Only the first of them is charged.
+  const chargedNames = new Set<string>();
+  const isPaidByEarlierCase = (check: Check, testCase: TestCase): boolean => {
     const name = check.sharesCost?.(testCase);
     if (name === undefined) return false;
     const key = `${check.id} ${name}`;
-    if (shared.has(key)) return true;
-    shared.add(key);
+    if (chargedNames.has(key)) return true;
+    chargedNames.add(key);
     return false;
   };
-  const count = costCounter();
-  const costOf = ({ check, cell }: PlannedCase): Cost =>
-    isPaid(check, cell) || isShared(check, cell) ? free : count(check.worstCaseParts?.(cell, ctx) ?? [check.worstCase(cell, ctx)]);
+  const sumUnchargedParts = costCounter();
+  const costOf = ({ check, cell: testCase }: PlannedCase): Cost => {
+    if (isPaidByOtherCheck(check, testCase) || isPaidByEarlierCase(check, testCase)) return free;
+    return sumUnchargedParts(check.worstCaseParts?.(testCase, ctx) ?? [check.worstCase(testCase, ctx)]);
+  };
   return cases.map((planned) => guarded(planned.check, 'price', problem, () => costOf(planned), free));
 }
 
 /** Returns the part of a plan that one shard runs. */
-function shareOf(
+function planOfShard(
   whole: Pick<Plan, 'cells' | 'costs'>,
   ctx: CheckContext,
   shard: ShardOf,
@@ -128,14 +135,15 @@ export function planRun(
     if (why !== undefined) notApplicable.push({ check: check.id, why });
     else for (const cell of casesOf(check, ctx, selection, problem)) cases.push({ check, cell });
   }
-  const spread = spreadIdentities(cases, ctx.cluster);
-  const wanted = spread?.cells ?? cases;
+  // If the budget is too small for all chats, each route is called by one identity on each node instead of by all identities.
+  const reduced = spreadIdentities(cases, ctx.cluster);
+  const wanted = reduced?.cells ?? cases;
   const whole = { cells: wanted, costs: worstCaseCosts(wanted, ctx, problem) };
-  const part = shard === undefined ? whole : shareOf(whole, ctx, shard, problem);
+  const part = shard === undefined ? whole : planOfShard(whole, ctx, shard, problem);
   const worstCase = {
     // The requests that detect the contract belong to no test case.
     requests: countDetectionRequests(ctx, checks) + part.costs.reduce((sum, cost) => sum + cost.requests, 0),
     completions: part.costs.reduce((sum, cost) => sum + cost.completions, 0),
   };
-  return { ...part, notApplicable, worstCase, ...(spread === undefined ? {} : pick(spread, ['completionsForAll'])) };
+  return { ...part, notApplicable, worstCase, ...(reduced === undefined ? {} : pick(reduced, ['completionsForAll'])) };
 }

@@ -36,7 +36,7 @@ export interface RunOptions {
   readonly vantage?: string;
   /** The name of the record whose failed test cases are repeated. */
   readonly replayOf?: string;
-  /** The part of the run to make. The default is the whole run. */
+  /** Set if the run is split across machines: the part that this machine runs. */
   readonly shard?: ShardOf;
   /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
   readonly signal?: AbortSignal;
@@ -50,22 +50,24 @@ export interface RunOptions {
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
   /** Inspects the run before it ends, and may end it. */
   readonly interim?: InterimReader | undefined;
+  /** Called once for each component that leaves a read without a response for seconds. */
   readonly onWaiting?: OnWaiting | undefined;
+  /** Called repeatedly with everything that the run has been waiting for. */
   readonly onPending?: OnPending | undefined;
   /** Called when test data is written, removed, or left behind. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
-  /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
+  /** Calls that failed in an earlier run. They are not repeated, unless the user allows probes that may disable a provider (`harm`). */
   readonly failedProviders?: readonly FailedCall[] | undefined;
-  /** Called when all test cases have a result. Without it nothing is repeated. */
+  /** Chooses the test cases to run again, once all have a result. Without it nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
   /** The start time to record. The default is the current time. */
   readonly now?: Date;
 }
 
 /**
- * Sends the probes of the checks to a cluster, and yields the events of the run record as they happen: run-started, the observations that
- * detect the contract, contract-decided, planned, the other observations, run-ended. Events hold no secret. Leaving the iteration early
- * interrupts the run and waits for the clean-up.
+ * Sends the probes of the checks to a cluster, and yields the events of the run record as they happen. The order is: run-started, the
+ * responses that detect the contract (the expected behaviour of this AISBF release), contract-decided, planned, all other responses,
+ * run-ended. Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
  */
 export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
@@ -91,29 +93,37 @@ async function executeRun(
   emit: (event: RunEvent) => void,
 ): Promise<void> {
   const { selection, vantage, replayOf, shard, now: begin = new Date() } = options;
-  const tool = packageInfo().version;
+  const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
   // Other shards and vantage points must not share prompts and rows with this run.
-  const seed = [baseSeed, ...(vantage === undefined ? [] : [vantage]), ...(shard === undefined ? [] : [shard.index])].join('-');
+  const seed = [baseSeed, vantage, shard?.index].filter((part) => part !== undefined).join('-');
   const ownChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
-  const listed = checks.map(({ id, version }) => ({ id, version }));
+  const checkVersions = checks.map(({ id, version }) => ({ id, version }));
   const started = {
-    tool,
+    tool: toolVersion,
     at: begin.toISOString(),
     seed,
     cluster: omit(cluster, ['notify']),
-    checks: listed,
+    checks: checkVersions,
     ...(selection ? { selection } : {}),
     ...omitUndefined({ vantage, replayOf }),
     ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
-  const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
+  const session = new Session(
+    cluster,
+    signal,
+    emit,
+    `aisbf-check/${toolVersion}`,
+    options.secretsExtra ?? [],
+    ownChecks.size > 0,
+    runStarted,
+  );
   session.onTestData = options.onTestData;
   for (const call of options.failedProviders ?? []) session.providerGuard.failedEarlier(call);
   emit(runStarted);
-  let stopped: string | undefined;
-  let observer: ObserverHealth;
+  let stopReason: string | undefined;
+  let localMachineHealth: ObserverHealth;
   try {
     using _waitingWatch = watchWaiting((ms) => session.inFlight.waitingFor(ms), options);
     const decided = await chooseContract(session, options.contract, checks);
@@ -122,35 +132,42 @@ async function executeRun(
     const planningContext: CheckContext = { cluster, contract: decided.contract, seed };
     session.context = planningContext;
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
-    const { cells, notApplicable, worstCase, share } = plan;
+    const { cells: plannedCases, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
       type: 'planned',
-      cells: cells.map(({ cell }) => cell),
+      cells: plannedCases.map(({ cell: testCase }) => testCase),
       notApplicable,
       worstCase,
       ...omitUndefined({ share }),
       ...pick(plan, ['completionsForAll']),
     };
     emit(planned);
+    // If chats were dropped to fit the budget, checks must know which single identity still calls each route on each node.
     const soleCallers = soleCallersIn(planned);
     const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
-    const judge = function* ({ check, cell }: PlannedCase) {
-      const work = judgeCase(check, cell, ctx);
-      const result = yield* ownChecks.has(check) ? session.listings.watchOwnCheck(work) : work;
-      results.set(caseId(cell), result);
-      options.onJudged?.(cell, result);
+    // A test case is a generator: it yields the probes that it needs, and the scheduler resumes it with their responses.
+    const runTestCase = function* ({ check, cell: testCase }: PlannedCase) {
+      const generator = judgeCase(check, testCase, ctx);
+      // The paths that user-defined checks request are noted, so that those responses are recorded in full.
+      const trackedGenerator = ownChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
+      const result = yield* trackedGenerator;
+      results.set(caseId(testCase), result);
+      options.onJudged?.(testCase, result);
     };
     const { chooseRepeats, interim } = options;
     const firstEvents = { started: runStarted, decided: contractDecided, planned };
-    stopped = await sendAll(session, cells, judge, interim && inspectorOf(session, interim, firstEvents, results));
-    if (stopped === undefined && chooseRepeats !== undefined)
-      stopped = await repeatCases(session, cells, ctx, firstEvents, (soFar, maxRequests) => chooseRepeats(soFar, results, maxRequests));
+    const inspector = interim && inspectorOf(session, interim, firstEvents, results);
+    stopReason = await sendAll(session, plannedCases, runTestCase, inspector);
+    if (stopReason === undefined && chooseRepeats !== undefined) {
+      const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
+      stopReason = await repeatCases(session, plannedCases, ctx, firstEvents, choose);
+    }
   } finally {
-    observer = session.loadMonitor.close();
+    localMachineHealth = session.loadMonitor.close();
     await session.close();
   }
-  emit(endedEvent(session, begin, observer, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopped));
+  emit(endedEvent(session, begin, localMachineHealth, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopReason));
 }
 
 function endedEvent(session: Session, begin: Date, observer: ObserverHealth, interrupted: string | undefined): RunEnded {

@@ -40,8 +40,9 @@ import { Trace } from './transports/trace.js';
 
 /** Converts a request such as `GET /api/u/{username}/models` to a pattern for its paths. */
 function pathsOf(request: string): RegExp {
-  const parts = request.replace(/^GET\s+/, '').split('{username}');
-  return new RegExp(`^${parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('[^/]*')}$`);
+  const literalParts = request.replace(/^GET\s+/, '').split('{username}');
+  const escapedParts = literalParts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  return new RegExp(`^${escapedParts.join('[^/]*')}$`);
 }
 
 /** Whether a `consistency` item of the cluster file reads a path. Such an item may read any field of the response. */
@@ -51,10 +52,12 @@ function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: 
 }
 
 /** Returns true if aborting the run may have left this outcome incomplete. */
-const isCutOff = (outcome: Outcome): boolean =>
-  outcome.kind === 'answered'
-    ? outcome.answer.kind === 'bracket' || outcome.answer.kind === 'convergence'
-    : outcome.kind === 'withheld' || outcome.class === 'observer';
+function isCutOff(outcome: Outcome): boolean {
+  // These two kinds of probe are sequences of requests, which may have stopped halfway.
+  if (outcome.kind === 'answered') return outcome.answer.kind === 'bracket' || outcome.answer.kind === 'convergence';
+  // The probe was skipped (`withheld`), or it failed on this machine (`observer`).
+  return outcome.kind === 'withheld' || outcome.class === 'observer';
+}
 
 /** Details of how a probe was sent, for the record. */
 export interface SentProbe {
@@ -62,12 +65,15 @@ export interface SentProbe {
   readonly traceparent?: string | undefined;
   /** When its outcome was known, in milliseconds since the run began. The default is now. */
   readonly doneMs?: number;
+  /** What it took to get the request accepted: another User-Agent, or waiting for a rate limit. */
   readonly admission?: Admission | undefined;
+  /** The trivial request that was sent beside a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe?: SideProbe | undefined;
 }
 
 /** Holds the state of one run: its limits, what it knows about each target, its connections, and the observations so far. */
 export class Session {
+  /** The observations so far, by probe key. An observation is a probe with its outcome. */
   readonly seen = new LiveResponses();
   readonly locks = new Locks();
   readonly providerGuard: ProviderGuard;
@@ -90,7 +96,7 @@ export class Session {
   readonly tls: TlsProbe;
   readonly mysql: MysqlProbe;
   readonly redis: RedisProbe;
-  /** Set once the contract is decided. No chat is sent before that. */
+  /** Set once the run knows which AISBF release it tests. No chat is sent before that. */
   context: CheckContext | undefined;
   /** Recorded with each observation. It rises when probes start after all of the previous round have ended. */
   round = 0;
@@ -122,7 +128,8 @@ export class Session {
     setMaxListeners(0, signal);
     this.signal = signal;
     const { limits } = cluster;
-    this.providerGuard = new ProviderGuard(cluster.allow.includes('harm'));
+    const mayHarmProviders = cluster.allow.includes('harm');
+    this.providerGuard = new ProviderGuard(mayHarmProviders);
     this.budget = new BudgetLedger(cluster.budget);
     this.health = new TargetHealth(cluster);
     this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.loadMonitor);
@@ -141,20 +148,22 @@ export class Session {
     this.redis = new RedisProbe(cluster, signal, (event) => this.trackTestData(event));
   }
 
-  async #sendControl(control: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
-    const shortfall = this.budget.charge(control);
+  /** Sends a request that the runner needs for its own decisions. It counts against the budget, but is not recorded. */
+  async #sendControl(request: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
+    const shortfall = this.budget.charge(request);
     return shortfall === undefined
-      ? (await this.http.send(control, this.trace.next(), { userAgent })).outcome
+      ? (await this.http.send(request, this.trace.next(), { userAgent })).outcome
       : withheld('budget', shortfall);
   }
 
-  async #sendSideProbe(node: string, begin: () => boolean): Promise<boolean> {
+  /** Sends `GET /` to a node unless `confirmStart` returns false. Returns true if the node responded. */
+  async #sendSideProbe(node: string, confirmStart: () => boolean): Promise<boolean> {
     if (this.context === undefined) return false;
     const { path } = this.context.contract.endpoints.root;
     const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
-      return begin() && (await this.#sendControl(request, this.userAgents.userAgentFor(request))).kind === 'answered';
+      return confirmStart() && (await this.#sendControl(request, this.userAgents.userAgentFor(request))).kind === 'answered';
     } finally {
       releaseSlot();
     }
@@ -184,10 +193,12 @@ export class Session {
       durationMs: doneMs - fromMs,
     };
     // If the repeat of a probe was skipped, its earlier outcome stands.
-    const before = this.seen.get(request.key)?.outcome.kind;
-    if (outcome.kind === 'withheld' && before !== undefined && before !== 'withheld') return observation;
+    const earlierKind = this.seen.get(request.key)?.outcome.kind;
+    const wasSentBefore = earlierKind !== undefined && earlierKind !== 'withheld';
+    if (outcome.kind === 'withheld' && wasSentBefore) return observation;
     if (this.#earlyEnd.signal.aborted && isCutOff(outcome)) return observation;
     this.loadMonitor.record(outcome, attempt);
+    // This strips unused fields from configuration listings. It returns undefined for a listing that is recorded only in `close`.
     const recorded = this.listings.forRecord(observation);
     this.seen.add(recorded ?? observation);
     if (recorded !== undefined) this.emit({ type: 'observed', observation: recorded });

@@ -8,63 +8,75 @@ import { specOf } from '../specs/spec-of.js';
 /** Names one shard of a run that is split across machines. `index` starts at 1. */
 export interface ShardOf {
   readonly index: number;
+  /** The number of shards. */
   readonly of: number;
 }
 
-interface Chats {
+/** The provider and model that the chats of a route go to. */
+interface RouteTarget {
   readonly provider: string;
   /** Routes to one model send the same chats. */
   readonly model: string;
 }
 
-const chatsOf = ({ cluster, contract }: CheckContext): ReadonlyMap<string, Chats> =>
+const targetsByRoute = ({ cluster, contract }: CheckContext): ReadonlyMap<string, RouteTarget> =>
   new Map(
     cluster.routes.map(({ id, model }) => {
-      const named = contract.parseModel(model);
-      return [id, { provider: `${named?.kind} ${named?.id}`, model: named === undefined ? model : JSON.stringify(named) }];
+      const parsed = contract.parseModel(model);
+      return [id, { provider: `${parsed?.kind} ${parsed?.id}`, model: parsed === undefined ? model : JSON.stringify(parsed) }];
     }),
   );
 
-/** Returns the routes whose test cases may go to separate shards. */
-const routesIn = oncePer((ctx: CheckContext) => {
-  const chats = chatsOf(ctx);
-  // A check counts the usage rows of these providers, so no other shard may send chats to them.
-  const counted = new Set(countedCases(ctx, '').map(({ route = '' }) => chats.get(route)?.provider));
-  return new Map([...chats].filter(([, { provider }]) => !counted.has(provider)));
+/** `countedCases` labels its test cases with the id of a check, which is not needed here. */
+const NO_CHECK_ID = '';
+/** The name of the group for all test cases that cannot be split off. */
+const SHARED_GROUP = '';
+const NO_PROVIDER = '';
+
+/** Returns the routes whose test cases may go to separate shards. The result is cached for each context. */
+const splittableRoutes = oncePer((ctx: CheckContext) => {
+  const targets = targetsByRoute(ctx);
+  // One check counts the usage rows of these providers, so no other shard may send chats to them.
+  const countedProviders = new Set(countedCases(ctx, NO_CHECK_ID).map(({ route = '' }) => targets.get(route)?.provider));
+  return new Map([...targets].filter(([, { provider }]) => !countedProviders.has(provider)));
 });
 
-/** Test cases that must run on one machine, because they are compared or share chats. `places` are their indexes in the plan. */
+/** Test cases that must run on one machine, because they are compared or share chats. */
 interface Group {
   readonly provider: string;
-  readonly places: number[];
+  /** The indexes of the test cases in the plan. */
+  readonly caseIndexes: number[];
   requests: number;
 }
 
-/** The test cases to divide, and the most that each can send. */
+/** The test cases to divide (`cells`), and the most that each can send. */
 interface Divisible {
   readonly cells: readonly { readonly cell: TestCase }[];
   readonly costs: readonly { readonly requests: number }[];
 }
 
 /**
- * The chats of one model form a group, because a chat through the balancer is compared with those on all nodes. Each read-only spec forms a
- * group. All other test cases form one more, because they compare nodes or change shared state. Groups of one provider are adjacent.
+ * Groups the test cases. The chats of one model form a group, because a chat through the balancer is compared with those on all nodes.
+ * Each user-written test (spec) that only reads forms a group. All other test cases share one group, because they compare nodes or change
+ * shared state. In the result, the groups of one provider are adjacent.
  */
 function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Group[] {
   const groups = new Map<string, Group>();
-  const routes = routesIn(ctx);
-  for (const [index, { cell }] of cells.entries()) {
-    const chats = cell.entry === undefined ? undefined : routes.get(cell.route ?? '');
-    const spec = specOf(ctx.cluster, cell);
+  const routes = splittableRoutes(ctx);
+  for (const [index, { cell: testCase }] of cells.entries()) {
+    // `entry` says whether requests go directly to a node or through the balancer. A test case without it stays in the shared group.
+    const target = testCase.entry === undefined ? undefined : routes.get(testCase.route ?? '');
+    const spec = specOf(ctx.cluster, testCase);
     const onlyReads = spec !== undefined && allStepsOf(spec).every(({ effect }) => effect === 'read');
-    const name = onlyReads ? `spec ${spec.name}` : (chats?.model ?? '');
-    const group = groups.get(name) ?? { provider: chats?.provider ?? '', places: [], requests: 0 };
-    group.places.push(index);
+    const name = onlyReads ? `spec ${spec.name}` : (target?.model ?? SHARED_GROUP);
+    const group = groups.get(name) ?? { provider: target?.provider ?? NO_PROVIDER, caseIndexes: [], requests: 0 };
+    group.caseIndexes.push(index);
     group.requests += costs[index]?.requests ?? 0;
     groups.set(name, group);
   }
-  const rankOf = new Map([...new Set([...groups.values()].map(({ provider }) => provider))].map((provider, rank) => [provider, rank]));
-  return [...groups.values()].toSorted((a, b) => (rankOf.get(a.provider) ?? 0) - (rankOf.get(b.provider) ?? 0));
+  const allGroups = [...groups.values()];
+  const providerOrder = [...new Set(allGroups.map(({ provider }) => provider))];
+  return allGroups.toSorted((a, b) => providerOrder.indexOf(a.provider) - providerOrder.indexOf(b.provider));
 }
 
 /** Returns the largest number of shards that a plan can be split into. */
@@ -79,7 +91,9 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
     const shard = shards.at(-1) ?? [];
     const laterShards = shardCount - shards.length;
     const fairShare = (unassignedRequests + shardRequests) / (laterShards + 1);
-    const isFull = shardRequests + group.requests / 2 > fairShare || groups.length - index <= laterShards;
+    const wouldExceedShare = shardRequests + group.requests / 2 > fairShare;
+    const doLaterShardsNeedRest = groups.length - index <= laterShards;
+    const isFull = wouldExceedShare || doLaterShardsNeedRest;
     if (shard.length > 0 && laterShards > 0 && isFull) {
       shards.push([group]);
       shardRequests = 0;
@@ -91,8 +105,10 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
 }
 
 /**
- * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Few shards use any one
- * provider, because a shard cannot see that provider's failures on another.
+ * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Each provider is kept on
+ * as few shards as possible, because one shard cannot see that the provider has failed on another.
  */
-export const caseIndexesOfShard = (ctx: CheckContext, plan: Divisible, { index, of }: ShardOf): readonly number[] =>
-  (splitEvenly(groupsIn(ctx, plan), of)[index - 1] ?? []).flatMap(({ places }) => places).sort((a, b) => a - b);
+export function caseIndexesOfShard(ctx: CheckContext, plan: Divisible, { index, of: shardCount }: ShardOf): readonly number[] {
+  const groups = splitEvenly(groupsIn(ctx, plan), shardCount)[index - 1] ?? [];
+  return groups.flatMap(({ caseIndexes }) => caseIndexes).sort((a, b) => a - b);
+}

@@ -72,6 +72,7 @@ export class BudgetLedger {
     this.#sums = add(this.#sums, { requests: 0, completions: 0, tokens: taken - tokensReserved(request) });
   }
 
+  /** What the run has used so far. It includes the cost in money if the budget has a price for tokens. */
   get spent(): Spent {
     const cost = costOf(this.#sums.tokens, this.limit);
     return cost === undefined ? this.#sums : { ...this.#sums, cost };

@@ -9,26 +9,28 @@ import { describeThrown } from '../transports/error-codes.js';
 /** A test case with the check it belongs to. */
 export interface PlannedCase {
   readonly check: Check;
+  /** The test case, such as one route on one node. */
   readonly cell: TestCase;
 }
 
 /**
  * Resumes the test cases with the responses so far, and returns the probes that they still wait for, one per key.
- * @param meanwhile true returns only probes that are new since the last call; use it when all earlier ones are in flight
+ * @param onlyNew true returns only probes that are new since the last call; use it when all earlier ones are in flight
  */
 export type CollectProbes = (onlyNew?: boolean) => readonly ProbeRequest[];
 
 /**
- * Starts all test cases. Each is a generator that yields the probes it needs. If one throws, it ends and is reported as a problem of the run.
- * @param judge creates the generator of one test case
+ * Starts all test cases. Each is a generator (`Judging`) that yields the probes it needs. A test case that throws is reported as a problem
+ * of the run, and the others continue.
+ * @param createGenerator creates the generator of one test case
  */
 export function startTestCases(
   session: Pick<Session, 'seen' | 'problem'>,
   planned: readonly PlannedCase[],
-  judge: (planned: PlannedCase) => Judging<unknown>,
+  createGenerator: (planned: PlannedCase) => Judging<unknown>,
 ): CollectProbes {
-  const drive = new CheckDriver();
-  const owners = new Map<Judging<unknown>, Check>();
+  const driver = new CheckDriver();
+  const checksByGenerator = new Map<Judging<unknown>, Check>();
   const reportDefect = (check: Check | undefined, error: unknown): void =>
     session.problem(
       `Failed to build the probes of ${check?.id ?? 'a check'}: ${describeThrown(error)}. Please report this as a defect of that check.`,
@@ -36,14 +38,17 @@ export function startTestCases(
   for (const plannedCase of planned) {
     const { check } = plannedCase;
     try {
-      const work = judge(plannedCase);
-      owners.set(work, check);
-      drive.add(work);
+      const generator = createGenerator(plannedCase);
+      checksByGenerator.set(generator, check);
+      driver.add(generator);
     } catch (error) {
       reportDefect(check, error);
     }
   }
-  const onError = (work: Judging<unknown>, error: unknown): void => reportDefect(owners.get(work), error);
-  return (onlyNew = false) =>
-    onlyNew ? drive.advanceMeanwhile(session.seen.currentView(), onError) : drive.advance(session.seen.currentView(), onError);
+  const onError = (generator: Judging<unknown>, error: unknown): void => reportDefect(checksByGenerator.get(generator), error);
+  return (onlyNew = false) => {
+    const responsesSoFar = session.seen.currentView();
+    // Both methods resume the generators. `advanceMeanwhile` leaves out the probes that an earlier call has returned.
+    return onlyNew ? driver.advanceMeanwhile(responsesSoFar, onError) : driver.advance(responsesSoFar, onError);
+  };
 }

@@ -19,8 +19,8 @@ export class ConcurrencyLimit {
   }
 
   /**
-   * Runs `work` for each item within the limits, round-robin by target. It uses one worker for each slot and not one promise for each item,
-   * because queued promises reach V8's old generation and hold memory until a full GC.
+   * Runs `work` for each item within the limits, round-robin by target. A fixed number of workers take the items from a queue. One promise
+   * for each item would be simpler, but promises that wait for long hold their memory until a full garbage collection.
    */
   async forEach<T>(items: readonly T[], targetOf: (item: T) => string, work: (item: T) => Promise<unknown>): Promise<void> {
     const itemsByTarget = new Map<string, T[]>();
@@ -38,6 +38,7 @@ export class ConcurrencyLimit {
     await Promise.all(workers);
   }
 
+  /** One worker: it processes items from the target's queue until the queue is empty. */
   async #drain<T>(target: string, queue: Iterator<T>, work: (item: T) => Promise<unknown>): Promise<void> {
     for (let next = queue.next(); next.done !== true; next = queue.next()) {
       const slot = this.#acquireSlot(target);

@@ -2,13 +2,16 @@ import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
+// The rules for which probes may run at the same time. Every probe belongs to a phase, and the phases are numbered from harmless to
+// disruptive: reads, writes, direct chats, rotations, and so on. A spec is a test that the user wrote, with one or more steps.
+
 type Probes = readonly ProbeRequest[];
 
 /** What the constraints know about the probes that have started and have no outcome yet. */
 export interface Activity {
-  /** True if there are none. */
+  /** True if no probe is pending. */
   readonly isIdle: boolean;
-  /** Those that others have to wait for. An overdue read is not among them, so that a hanging target does not stall the run. */
+  /** The pending probes that others have to wait for. Overdue reads are left out, so that a hanging target does not stall the run. */
   readonly awaited: Probes;
   /** Targets that must get no new probe for now: they may be hanging, or the order of their requests is being measured. */
   readonly blockedTargets: ReadonlySet<string>;
@@ -31,14 +34,14 @@ export class Constraints {
   ];
 
   startable(wanted: Probes, activity: Activity): Probes {
-    // The later steps of a spec bypass all constraints, because their `within` is timed from the step before.
+    // The later steps of a spec bypass all constraints, because their time limit starts when the step before ends.
     const followUps = wanted.filter(({ step }) => step?.isFollowUp === true);
     if (followUps.length > 0) return followUps;
     return this.#constraints.reduce((candidates, constraint) => constraint(candidates, activity), wanted);
   }
 }
 
-/** A run begins with small reads, canary rows and direct chats. They reach every component, so most causes are known after them. */
+/** A run begins with small reads, test rows and direct chats. They reach every component, so most causes are known after them. */
 function cheapProbesFirst(): Constraint {
   let areCheapProbesDone = false;
   return (candidates, { awaited }) => {
@@ -49,13 +52,13 @@ function cheapProbesFirst(): Constraint {
   };
 }
 
-/** Paced probes observe the cluster for seconds, and no chat begins beside them. So they wait for the chats that are wanted or pending. */
+/** A paced probe is one of a series with pauses, which takes seconds and blocks new chats. So all ordinary chats go first. */
 function chatsBeforePacedProbes(candidates: Probes, { awaited }: Activity): Probes {
   const hasChats = candidates.some(isOrdinaryChat) || awaited.some(isOrdinaryChat);
   return hasChats ? candidates.filter((probe) => !isPaced(probe)) : candidates;
 }
 
-/** Reads may join any pending probes. Chats may join only other chats, and not while a write waits that would change what they show. */
+/** Reads may start at any time. While probes are pending, a chat may start only if chats have begun and no write is waiting. */
 function chatsAfterReadsAndWrites(candidates: Probes, { awaited }: Activity): Probes {
   if (awaited.length === 0) return candidates;
   const haveChatsBegun = awaited.some((probe) => phaseOf(probe) >= PHASE.directChats);
@@ -64,8 +67,8 @@ function chatsAfterReadsAndWrites(candidates: Probes, { awaited }: Activity): Pr
 }
 
 /**
- * A probe waits if its target is blocked, or if it is already pending as a part of another probe. Rotations and later phases build on the
- * results of earlier ones, so they also wait for every earlier probe that is held back here.
+ * Holds a probe back if its target is blocked, or if it is already pending as a part of another probe. The phases after the direct chats
+ * build on earlier results, so they also wait for every probe of an earlier phase that is held back.
  */
 function avoidBlockedTargets(candidates: Probes, { isIdle, awaited, blockedTargets }: Activity): Probes {
   if (isIdle) return candidates;
@@ -94,7 +97,8 @@ function earliestPhaseFirst(candidates: Probes, { awaited }: Activity): Probes {
 function oneWritingSpecAtATime(candidates: Probes): Probes {
   const others = candidates.filter(({ step }) => step?.exclusiveTest === undefined);
   if (others.length > 0) return others;
-  return candidates.filter(({ step }) => step?.exclusiveTest === candidates[0]?.step?.exclusiveTest);
+  const firstTest = candidates[0]?.step?.exclusiveTest;
+  return candidates.filter(({ step }) => step?.exclusiveTest === firstTest);
 }
 
 /**
@@ -103,6 +107,7 @@ function oneWritingSpecAtATime(candidates: Probes): Probes {
  */
 function isCheap(probe: ProbeRequest): boolean {
   if (phaseOf(probe) > PHASE.directChats) return false;
+  // A bracket is a probe that reads a store before and after some HTTP requests, its stimuli.
   if (probe.kind === 'bracket') return probe.stimuli.every(isCheap);
   if (probe.kind !== 'http') return true;
   const { chat, to, bodyBytes } = probe;
@@ -123,6 +128,6 @@ function targetsOf(probe: ProbeRequest): readonly string[] {
   return probe.kind === 'bracket' ? probe.stimuli.map(({ to }) => destinationName(to)) : [];
 }
 
-/** A bracket reads a store around some HTTP requests (its stimuli), and has their keys as well as its own. */
+/** Returns the key of a probe, and the keys of the HTTP requests that it contains. */
 const keysOf = (probe: ProbeRequest): readonly string[] =>
   probe.kind === 'bracket' ? [probe.key, ...probe.stimuli.map(({ key }) => key)] : [probe.key];

@@ -55,12 +55,13 @@ class GroupLock {
     });
   }
 
+  /** Admits waiters from the head of the queue for as long as they may share the lock with its holders. */
   #admit(): void {
     for (;;) {
       const head = this.#queue[0];
       if (!head) return;
-      const fits = this.#holders === 0 || (head.group !== undefined && head.group === this.#group);
-      if (!fits) return;
+      const mayEnter = this.#holders === 0 || (head.group !== undefined && head.group === this.#group);
+      if (!mayEnter) return;
       this.#queue.shift();
       this.#group = head.group;
       this.#holders++;
@@ -81,7 +82,8 @@ export class Locks {
 
   async acquire(requests: readonly LockRequest[]): Promise<Release> {
     if (requests.length === 0) return () => undefined;
-    const inOrder = [...new Map(requests.map((request) => [request.key, request])).values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+    const uniqueByKey = new Map(requests.map((request) => [request.key, request]));
+    const inOrder = [...uniqueByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
     const held: Release[] = [];
     for (const { key, group } of inOrder) held.push(await this.#lock(key).acquire(group));
     return () => {

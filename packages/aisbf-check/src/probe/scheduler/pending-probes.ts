@@ -8,9 +8,13 @@ import { sendBatch } from './send-batch.js';
 /** While no response arrives, the scheduler checks this often for overdue requests. */
 const OVERDUE_CHECK_MS = 100;
 
-/** Tracks the probes that the scheduler has started. Probes that start together form a batch, and several batches may run at once. */
+/**
+ * Tracks the probes that the scheduler has started. Probes that start together form a batch, and several batches may run at once.
+ * A round lasts until all probes that were pending at its start have an outcome. `session.seen` holds the outcomes by probe key.
+ */
 export class PendingProbes {
   readonly #batches = new Map<Promise<unknown>, readonly ProbeRequest[]>();
+  /** The keys of all probes in running batches. */
   readonly #keys = new Set<string>();
   readonly #errors: unknown[] = [];
   /** The probes that were pending when the current round began. */
@@ -54,7 +58,7 @@ export class PendingProbes {
     const { inFlight, health } = this.session;
     const pending = this.#withoutOutcome();
     const overdueTargets = inFlight.overdueTargets();
-    // A chat is always awaited, because its failure decides whether further chats could put a provider into cooldown.
+    // A chat never counts as overdue. Its outcome decides whether further chats are safe for its provider.
     const isOverdue = (probe: ProbeRequest): boolean =>
       probe.kind === 'http' && probe.chat === undefined && overdueTargets.has(destinationName(probe.to));
     // A target is blocked only until its first time-out. After that its requests get short time-outs, and may start.
@@ -77,8 +81,10 @@ export class PendingProbes {
     const batchEnded = Promise.race(this.#batches.keys()).then(() => true);
     const outcomeArrived = this.session.seen.next().then(() => true);
     await Promise.race([batchEnded, sleep(minWaitMs, undefined, { ref: false })]);
-    while (!(await Promise.race([batchEnded, outcomeArrived, sleep(OVERDUE_CHECK_MS, false, { ref: false })]))) {
-      if (this.session.inFlight.overdueTargets().size > 0 || shouldWake()) break;
+    for (;;) {
+      const tick = sleep(OVERDUE_CHECK_MS, false, { ref: false });
+      const hasChanged = await Promise.race([batchEnded, outcomeArrived, tick]);
+      if (hasChanged || this.session.inFlight.overdueTargets().size > 0 || shouldWake()) break;
     }
     if (this.#errors.length > 0) throw this.#errors[0];
   }

@@ -1,21 +1,41 @@
 import type { Allowance, Effect } from '../../model/effect.js';
 import type { Outcome, WithheldBecause } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../../model/probe-request.js';
 
-/** Returns the outcome of a probe that was not sent. */
+// Enforces `--allow`. Every request declares its effect, such as `read` or `mutates`, and every effect but `read` needs permission.
+
+/** Returns the outcome of a probe that was skipped ("withheld") instead of sent. */
 export const withheld = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
-function effectsOf(request: ProbeRequest): ReadonlySet<Effect> {
-  if (request.kind === 'convergence') {
-    const { setup, changes, teardown, afterwards } = request;
-    const watched = changes.flatMap(({ make, watchers }) => [make, ...watchers.flatMap(({ first = [], ask: send }) => [...first, send])]);
-    return new Set([request.effect, ...[...setup, ...watched, ...teardown, ...afterwards].map((part) => part.effect)]);
-  }
-  if (request.kind !== 'bracket') return new Set([request.effect]);
-  const reads = [...request.before, ...[...(request.meanwhile ?? []), ...request.after].map((step) => step.read)];
-  const parts = [...request.setup, ...reads, ...request.stimuli, ...request.teardown];
-  return new Set([request.effect, ...parts.map((part) => part.effect)]);
+/** A convergence probe makes changes, and its watchers poll the nodes until they show each change. */
+function stepsOfConvergence({ setup, changes, teardown, afterwards }: ConvergenceRequest): readonly ProbeRequest[] {
+  const changeSteps = changes.flatMap(({ make: write, watchers }) => {
+    const pollSteps = watchers.flatMap(({ first: preparation = [], ask: poll }) => [...preparation, poll]);
+    return [write, ...pollSteps];
+  });
+  return [...setup, ...changeSteps, ...teardown, ...afterwards];
 }
+
+/** A bracket probe reads MySQL or Redis before, during and after some HTTP requests. */
+function stepsOfBracket({
+  setup,
+  before,
+  meanwhile = [],
+  after,
+  stimuli: httpRequests,
+  teardown,
+}: BracketRequest): readonly ProbeRequest[] {
+  const laterReads = [...meanwhile, ...after].map((step) => step.read);
+  return [...setup, ...before, ...laterReads, ...httpRequests, ...teardown];
+}
+
+function stepsOf(request: ProbeRequest): readonly ProbeRequest[] {
+  if (request.kind === 'convergence') return stepsOfConvergence(request);
+  return request.kind === 'bracket' ? stepsOfBracket(request) : [];
+}
+
+/** Returns the effects of a probe and of all its steps. */
+const effectsOf = (request: ProbeRequest): ReadonlySet<Effect> => new Set([request, ...stepsOf(request)].map(({ effect }) => effect));
 
 /** Returns a skipped outcome if the probe has a side effect that `--allow` does not permit, and otherwise undefined. */
 export function forbiddenEffect(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {

@@ -3,7 +3,7 @@ import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 /** The order in which the scheduler prefers probes, from harmless to disruptive. Phases may overlap where constraints.ts allows it. */
 export const PHASE = {
   reads: 0,
-  /** Canary rows, configuration changes, and specs that write. */
+  /** Test rows, configuration changes, and user-written tests (specs) that write. */
   writes: 1,
   directChats: 2,
   rotations: 3,
@@ -12,7 +12,7 @@ export const PHASE = {
   concurrentChats: 5,
   /** Requests of specs that may fail at a provider on purpose. */
   providerFailures: 6,
-  /** Requests that exhaust a rate limit or are meant to be rejected. A guard may block this client after them. */
+  /** Requests that exhaust a rate limit or are meant to be rejected. A firewall may block this client after them. */
   rejections: 7,
 } as const;
 
@@ -23,19 +23,22 @@ const CHAT_PHASES = { direct: PHASE.directChats, rotation: PHASE.rotations, auto
 function httpPhase(request: HttpRequest): Phase {
   if (request.step?.mayFailProvider === true) return PHASE.providerFailures;
   if (request.chat) return request.chat.atOnce ? PHASE.concurrentChats : CHAT_PHASES[request.chat.kind];
+  // `afterChats` marks a request that must go last, because it could get later chats rejected.
   if (request.afterChats === true || request.bearer.kind === 'wrong') return PHASE.rejections;
   if (request.effect === 'read') return PHASE.reads;
   return request.effect === 'mutates' ? PHASE.writes : PHASE.rejections;
 }
 
-/** A bracket reads a store around some HTTP requests (its stimuli), so it belongs to the latest phase of any of its parts. */
-function bracketPhase({ effect, setup, stimuli }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
+/** A bracket is a probe that reads a store before and after some HTTP requests. It belongs to the latest phase of any of its parts. */
+function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
   const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
-  const earliest = effect === 'spends' ? PHASE.directChats : storePhase;
-  return stimuli.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
+  const spendsTokens = effect === 'spends';
+  const earliest = spendsTokens ? PHASE.directChats : storePhase;
+  return httpRequests.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
 }
 
 export function phaseOf(request: ProbeRequest): Phase {
+  // Both a spec that must run alone and a convergence probe, which times how a change spreads, change the cluster.
   if (request.step?.exclusiveTest !== undefined || request.kind === 'convergence') return PHASE.writes;
   if (request.kind === 'http') return httpPhase(request);
   if (request.kind === 'bracket') return bracketPhase(request);

@@ -16,7 +16,7 @@ import { sendAll } from './scheduler.js';
 export type ChooseRepeats = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>, mostRequests: number) => readonly CaseId[];
 
 /**
- * Runs test cases again to decide between competing explanations, until `choose` returns none or the request limit is used up.
+ * Runs test cases again when their results fit several causes, until `choose` returns none or the request limit is used up.
  *
  * @param events the run's first events
  * @returns why the run ended early, if it did
@@ -30,16 +30,24 @@ export async function repeatCases(
 ): Promise<string | undefined> {
   const repeated: Repeated[] = [];
   let remainingRequests = MAX_REPEATED_REQUESTS;
-  for (let nth = 2; remainingRequests > 0 && !session.signal.aborted; nth += 1) {
-    const wanted = new Set(choose({ ...events, repeated, observations: [...session.seen.all()] }, remainingRequests));
-    const cases = planned.filter(({ cell }) => wanted.has(caseId(cell)));
+  // The first execution of a test case was attempt 1.
+  for (let attempt = 2; remainingRequests > 0 && !session.signal.aborted; attempt += 1) {
+    const recordSoFar = { ...events, repeated, observations: [...session.seen.all()] };
+    const wantedIds = new Set(choose(recordSoFar, remainingRequests));
+    const cases = planned.filter(({ cell: testCase }) => wantedIds.has(caseId(testCase)));
     if (cases.length === 0) return undefined;
-    const event: Repeated = { type: 'repeated', nth, cells: cases.map(({ cell }) => caseId(cell)) };
+    const caseIds = cases.map(({ cell: testCase }) => caseId(testCase));
+    const event: Repeated = { type: 'repeated', nth: attempt, cells: caseIds };
     repeated.push(event);
     session.emit(event);
-    const repeatContext = contextAgain(ctx, nth);
-    remainingRequests -= cases.reduce((sum, { check, cell }) => sum + Math.max(1, check.worstCase(cell, repeatContext).requests), 0);
-    const stopped = await sendAll(session, cases, ({ check, cell }) => judgeAgain(check, cell, repeatContext, nth));
+    // Each attempt has its own context, so that its probes differ from the earlier ones.
+    const repeatContext = contextAgain(ctx, attempt);
+    for (const { check, cell: testCase } of cases) {
+      // Charging at least 1 request for each test case makes sure that the loop ends.
+      remainingRequests -= Math.max(1, check.worstCase(testCase, repeatContext).requests);
+    }
+    const rerunTestCase = ({ check, cell: testCase }: PlannedCase) => judgeAgain(check, testCase, repeatContext, attempt);
+    const stopped = await sendAll(session, cases, rerunTestCase);
     if (stopped !== undefined) return stopped;
   }
   return undefined;

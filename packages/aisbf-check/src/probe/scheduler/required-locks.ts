@@ -3,6 +3,10 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest } from './locks.js';
 
+// Lists the locks that a request must hold. Locks are acquired in alphabetical order, so the prefixes `a` to `d` of their keys fix the
+// order. Holders with the same `group` share a lock, and a lock without a group is exclusive.
+// A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, its stimuli.
+
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
 export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): readonly string[] {
   if (request.to.kind !== 'balancer') return [destinationName(request.to)];
@@ -13,35 +17,37 @@ export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): reado
 export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stringify(request.bearer)}`;
 
 /**
- * Returns the locks that a chat holds until it and its repeat have ended: each provider gets one chat at a time from each node.
- * Locks are acquired alphabetically, so the prefixes `a` to `d` fix their order. Tokens come first, which lets a bracket (store reads
- * around some requests) hold its tokens while its requests acquire the rest.
+ * Returns the locks that a chat holds until it has ended, so that each provider gets one chat at a time from each node.
+ *
+ * @param bearerHeld true if the chat is part of a bracket that already holds the lock on its token
  */
 export function chatLocks(request: HttpRequest, cluster: Cluster, bearerHeld: boolean): readonly LockRequest[] {
-  const { chat } = request;
-  if (!chat) return [];
-  return [
-    // A route with unknown providers gets one chat at a time in the whole cluster.
-    ...(chat.sentinel === undefined ? [] : [{ key: `aa group ${chat.sentinel}` }]),
-    ...(bearerHeld ? [] : [{ key: bearerKey(request), group: 'completion' }]),
-    ...possibleTargetsOf(request, cluster).flatMap((target) =>
-      (chat.providers ?? []).map((provider) => ({ key: `b provider ${provider} on ${target}` })),
-    ),
-  ];
+  if (!request.chat) return [];
+  const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
+  const locks: LockRequest[] = [];
+  // A route with unknown providers gets one chat at a time in the whole cluster.
+  if (routeWithUnknownProviders !== undefined) locks.push({ key: `aa group ${routeWithUnknownProviders}` });
+  if (!bearerHeld) locks.push({ key: bearerKey(request), group: 'completion' });
+  for (const target of possibleTargetsOf(request, cluster)) {
+    for (const provider of providers) locks.push({ key: `b provider ${provider} on ${target}` });
+  }
+  return locks;
 }
 
 /**
- * Returns the locks that a request holds while it is in flight: health requests and chats exclude each other on a node.
+ * Returns the locks that a request holds while it is in flight. A chat can block its whole node, so chats never overlap there with health
+ * requests or other timed requests.
  *
- * @param alone true locks the nodes exclusively; calls to some providers block the whole node, which would delay this chat
+ * @param alone true locks the nodes exclusively, so that no other chat can delay this one
  */
 export function nodeLocks(request: HttpRequest, cluster: Cluster, alone: boolean): readonly LockRequest[] {
-  if (!request.chat && !request.health && !request.step?.isTimed) return [];
+  const needsLock = request.chat || request.health || request.step?.isTimed;
+  if (!needsLock) return [];
   const group = request.chat ? 'completion' : 'health';
   return possibleTargetsOf(request, cluster).map((target) => ({ key: `c node ${target}`, ...(alone ? {} : { group }) }));
 }
 
-/** Requests whose order of arrival is evaluated (`inTurn`) go to a target one by one, under this lock. */
+/** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */
 export const orderLock = ({ to }: HttpRequest): LockRequest => ({ key: `d order ${destinationName(to)}` });
 
 /** Returns the token locks of brackets that count a rise in usage. No other chat with those tokens may be in flight meanwhile. */

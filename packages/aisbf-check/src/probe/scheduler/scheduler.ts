@@ -7,7 +7,7 @@ import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { PendingProbes } from './pending-probes.js';
 
-/** No check needs nearly this many rounds. The limit stops a defective one that always wants another probe. */
+/** A round is one wave of probes and their responses. No check needs nearly this many, so the limit only stops a defective check. */
 const MAX_ROUNDS = 250;
 /** After each pass the scheduler rests this many times as long as the pass took, which caps its share of the CPU. */
 const REST_FACTOR = 10;
@@ -19,24 +19,26 @@ export interface Inspector {
   inspect(isIdle: boolean): string | undefined;
 }
 
-/** An inspection blocks this process, so it must not distort a measurement, nor end the run between a spec's write and its cleanup. */
-const mayInspect = ({ round, signal, inFlight, specWrites }: Session): boolean =>
-  round > 0 && !signal.aborted && inFlight.isQuiet && !specWrites.needsCleanup;
+/** An inspection blocks this process. So it must wait while a request is being timed, or while test data still needs cleaning up. */
+function mayInspect({ round, signal, inFlight, specWrites }: Session): boolean {
+  const isUnderWay = round > 0 && !signal.aborted;
+  return isUnderWay && inFlight.isQuiet && !specWrites.needsCleanup;
+}
 
 /**
  * The scheduler's loop. It collects the probes that the test cases want, starts those that the {@link Constraints} allow, waits for a
  * response, and repeats until all test cases have ended.
  *
- * @param judge creates the generator of one test case
+ * @param createGenerator creates the generator of one test case, which yields the probes that it needs
  * @returns why the run ended early, if it did
  */
 export async function sendAll(
   session: Session,
   planned: readonly PlannedCase[],
-  judge: (planned: PlannedCase) => Judging<unknown>,
+  createGenerator: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
 ): Promise<string | undefined> {
-  const collect = startTestCases(session, planned, judge);
+  const collect = startTestCases(session, planned, createGenerator);
   const pending = new PendingProbes(session);
   const constraints = new Constraints();
   const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);
@@ -47,7 +49,9 @@ export async function sendAll(
   let maxRounds = MAX_ROUNDS;
   for (;;) {
     const passStartMs = performance.now();
-    const wanted = pending.exclude(collect(!pending.isEmpty && !wasAnyHeldBack));
+    // If every earlier probe has been started, only newly requested probes need to be collected.
+    const onlyNew = !pending.isEmpty && !wasAnyHeldBack;
+    const wanted = pending.exclude(collect(onlyNew));
     if (wanted.length === 0 && pending.isEmpty) return undefined;
     session.queueTimes.want(wanted);
     if (isInspectionDue() && (wanted.length > 0 || !pending.isIdle)) {
@@ -66,7 +70,7 @@ export async function sendAll(
     wasAnyHeldBack = next.length < wanted.length;
     if (next.length > 0) {
       if (pending.hasRoundEnded) {
-        // A spec has a fixed number of steps and polls, so its rounds need no limit.
+        // A user-written test has a fixed number of steps, so rounds with such a step do not count towards the limit.
         if (next.some(({ step }) => step !== undefined)) maxRounds++;
         if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;

@@ -13,7 +13,10 @@ import { runConvergence } from '../transports/sequences/convergence.js';
 import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-write.js';
 import { forbiddenEffect } from './permissions.js';
 
-/** A probe that is one request. Brackets and convergences are sequences of requests. */
+/**
+ * A probe that is one request. The other two kinds are sequences: a bracket reads a store before and after some HTTP requests (its
+ * stimuli), and a convergence makes a change and polls the nodes until they show it.
+ */
 type SingleRequest = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;
 
 const isConvergence = (request: ProbeRequest): request is ConvergenceRequest => request.kind === 'convergence';
@@ -50,6 +53,7 @@ export function inSendingOrder(requests: readonly SingleRequest[]): readonly Sin
 async function sendOne(session: Session, request: SingleRequest): Promise<void> {
   if ('pauseMs' in request && request.pauseMs !== undefined) await pause(request.pauseMs, session.signal);
   if (request.kind === 'http') {
+    // A write of a user-written test (a spec) must finish even if the run ends.
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
     const skipped = skippedAsUnhealthy(session, request);
     if (skipped === undefined) await sendHttp(session, request);
@@ -62,14 +66,13 @@ async function sendOne(session: Session, request: SingleRequest): Promise<void> 
   session.observe(request, skipped ?? (await safeOutcome(() => readStore(session, request))), fromMs);
 }
 
-const needsNoLock = (request: SingleRequest): request is HttpRequest =>
-  request.kind === 'http' &&
-  !request.inTurn &&
-  request.pauseMs === undefined &&
-  request.chat === undefined &&
-  request.health !== true &&
-  request.step?.isTimed !== true &&
-  !isSpecWrite(request);
+function needsNoLock(request: SingleRequest): request is HttpRequest {
+  if (request.kind !== 'http') return false;
+  const isOrderedOrPaced = Boolean(request.inTurn) || request.pauseMs !== undefined;
+  const isTimed = request.health === true || request.step?.isTimed === true;
+  const isChat = request.chat !== undefined;
+  return !(isOrderedOrPaced || isTimed || isChat || isSpecWrite(request));
+}
 
 /**
  * Sends probes concurrently, as far as locks and limits allow, and records their outcomes. If a bracket of the batch contains one of the

@@ -3,7 +3,10 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { PlannedCase } from './collect-probes.js';
 
-/** Up to this size every identity calls its routes on every node, whatever the budget is. */
+// Shrinks the plan of a large cluster to fit its budget. An identity is a user or API token, and a route is a model that it may call.
+// A full plan has one chat for each combination of node, identity and route.
+
+/** With at most this many nodes, identities and routes, no chat is dropped, whatever the budget is. */
 const SMALL_CLUSTER = { node: 3, identity: 3, route: 6 } as const;
 
 /** In a healthy run, the tests of routes send about half of all completions. */
@@ -32,6 +35,7 @@ export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readon
 }
 
 interface Spread {
+  /** The test cases that remain. */
   readonly cells: readonly PlannedCase[];
   /** The completion budget at which no test case is dropped. */
   readonly completionsForAll: number;
@@ -44,15 +48,16 @@ interface Spread {
 export function spreadIdentities(planned: readonly PlannedCase[], { allow, budget }: Cluster): Spread | undefined {
   const maxCompletions = budget?.completions;
   if (maxCompletions === undefined || !allow.includes('spends')) return undefined;
-  const chats = uniqBy(
-    planned.flatMap(({ check, cell }) => (check.isChatOfEach === true ? cell : [])),
-    chatKey,
-  );
+  // `isChatOfEach` marks the checks that send one chat for each combination.
+  const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell: testCase }) => testCase);
+  const chats = uniqBy(chatCases, chatKey);
   const direct = chats.filter(({ node }) => node !== undefined);
   const completionsForAll = Math.ceil(chats.length / SHARE_OF_ROUTES);
   if (completionsForAll <= maxCompletions || isSmall(direct)) return undefined;
   const kept = new Set(oneIdentityEach(direct).map(chatKey));
-  const isKept = ({ check, cell }: PlannedCase): boolean =>
-    check.isChatOfEach !== true || cell.node === undefined || kept.has(chatKey(cell));
+  const isKept = ({ check, cell: testCase }: PlannedCase): boolean => {
+    const isDirectChat = check.isChatOfEach === true && testCase.node !== undefined;
+    return !isDirectChat || kept.has(chatKey(testCase));
+  };
   return { cells: planned.filter(isKept), completionsForAll };
 }

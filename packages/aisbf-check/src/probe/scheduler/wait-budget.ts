@@ -9,8 +9,9 @@ import { withheld } from './permissions.js';
 
 /** A healthy full run takes about 20 s, so a run that loses this much time to stalls is about 45 s old. */
 const MAX_STALLED_MS = 25_000;
-/** Nothing is skipped in a run that is younger than this, nor earlier than 35 s after its observation period could have ended. */
+/** Nothing is skipped in a run that is younger than this. */
 const MIN_RUN_MS = 45_000;
+/** A run may observe the cluster for a set period. Nothing is skipped until this long after that period. */
 const MIN_MS_BEYOND_OBSERVATION = 35_000;
 
 type Request = HttpRequest | ReadRequest;
@@ -20,20 +21,21 @@ function targetOf(request: Request): string {
   return request.kind === 'sql' ? 'MySQL' : 'Redis';
 }
 
-/** Names each provider that a chat may reach on its target. A route with unknown providers counts as one for the whole cluster. */
+/** Returns the links that a chat may use, such as `openai on node-1`. A route with unknown providers is one link for the whole cluster. */
 function providerLinksOf(request: Request): readonly string[] {
   if (request.kind !== 'http' || request.chat === undefined) return [];
-  const { sentinel, providers = [] } = request.chat;
-  return sentinel === undefined ? providers.map((provider) => `${provider} on ${targetOf(request)}`) : [sentinel];
+  const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
+  if (routeWithUnknownProviders !== undefined) return [routeWithUnknownProviders];
+  return providers.map((provider) => `${provider} on ${targetOf(request)}`);
 }
 
 /**
  * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
  * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
- * the targets and providers that stalled get no further probes. Healthy targets, specs, writes and clean-up are never affected.
+ * the targets and providers that stalled get no further probes. Healthy targets, user-written tests, writes and clean-up are not affected.
  */
 export class WaitBudget {
-  /** Holds targets, and provider links for chats: a provider that hangs is no reason to stop probing its node. */
+  /** What has stalled. For a chat this is the provider link and not the node, because a hanging provider leaves the node worth probing. */
   readonly #stalled = new Set<string>();
   readonly #triedLinks = new Set<string>();
   readonly #minRunMs: number;
@@ -79,23 +81,24 @@ export class WaitBudget {
   /** Returns a skipped outcome if the budget is used up and the request would go to something that has stalled. */
   skipIfUsedUp(request: Request): Outcome | undefined {
     if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
-    const culprit = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
-    if (culprit === undefined) return undefined;
+    const stalledName = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
+    if (stalledName === undefined) return undefined;
     this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
     if (!this.#isUsedUp) return undefined;
     return withheld(
       'waited-too-long',
-      `${culprit} was slow or timed out, and the run has already lost ${MAX_STALLED_MS / 1000} s to such waits`,
+      `${stalledName} was slow or timed out, and the run has already lost ${MAX_STALLED_MS / 1000} s to such waits`,
     );
   }
 
   #maySkip(request: Request): boolean {
-    if (request.step !== undefined) return false;
-    // The watch of Redis reports what it has already measured.
-    if (request.kind === 'redis' && request.op.name === 'watched') return false;
+    const isStepOfUserTest = request.step !== undefined;
+    if (isStepOfUserTest) return false;
+    // The operation `watched` only fetches what a background poll of Redis has already measured.
     if (request.kind !== 'http' || request.chat === undefined) return request.effect === 'read';
-    // The first chat over each provider, and the repeat of a late chat, show whether a provider is the cause.
-    return request.chat.confirms === undefined && providerLinksOf(request).every((link) => this.#triedLinks.has(link));
+    // The first chat over each link, and the repeat of a late chat, are always sent. They show whether a provider is the cause.
+    const isRepeat = request.chat.confirms !== undefined;
+    return !isRepeat && providerLinksOf(request).every((link) => this.#triedLinks.has(link));
   }
 
   /** Returns when the request began to stall the run, or undefined if it did not. */
@@ -103,7 +106,7 @@ export class WaitBudget {
     if (request.step !== undefined) return undefined;
     if (outcome.kind === 'unanswered') return isTimeout(outcome.class) || outcome.class === 'store-timeout' ? sentMs : undefined;
     if (request.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
-    // Concurrent chats delay each other.
+    // Chats that are sent concurrently (`atOnce`) delay each other, so their lateness is no stall.
     if (request.chat !== undefined) return isLateChat && request.chat.atOnce !== true ? sentMs : undefined;
     const { status, headersMs } = outcome.answer;
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;

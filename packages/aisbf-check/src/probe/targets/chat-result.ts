@@ -6,18 +6,20 @@ import type { HttpRequest } from '../../model/probe-request.js';
 /** The outcome of one chat, reduced to what decides whether further chats could harm its provider. */
 export type ChatResult =
   | {
+      /** A response arrived. */
       readonly kind: 'meaning';
+      /** What the response means, such as `completed` or `upstream-failed`. */
       readonly code: ChatMeaning['code'];
       readonly reachedProvider: boolean;
       readonly status: number;
       /** The chat exceeded the latency limit of its routes. */
       readonly late?: boolean;
-      /** The rotation's first choice failed, and another member responded. */
+      /** The route has several providers. The first one failed, and another responded. */
       readonly failedOver?: boolean;
     }
   | { readonly kind: 'unanswered'; readonly class: ErrorClass };
 
-/** After these errors no connection existed, so no provider was called. */
+/** After these errors no connection existed, so no provider was called. `observer` is a failure of this machine. */
 export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'refused',
   'connect-timeout',
@@ -28,7 +30,11 @@ export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'observer',
 ]);
 
-/** Returns undefined for a chat that was not sent. `late` says that it exceeded the latency limit of its routes. */
+/**
+ * Reduces the outcome of a chat to a {@link ChatResult}. Returns undefined if the chat was skipped (`withheld`).
+ *
+ * @param late true if the chat exceeded its latency limit
+ */
 export function chatResultOf(request: HttpRequest, outcome: Outcome, late = false): ChatResult | undefined {
   if (outcome.kind === 'withheld') return undefined;
   if (outcome.kind === 'unanswered') return { kind: 'unanswered', class: outcome.class };
@@ -36,7 +42,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
   if (status === undefined) return undefined;
   return {
     kind: 'meaning',
-    // A node counts an empty completion as a success, so further chats cannot start a cooldown.
+    // A node counts an empty completion as a success, so it will not disable the provider for it.
     code: meaning.isEmpty === true ? 'completed' : meaning.code,
     reachedProvider: meaning.reachedProvider,
     status,

@@ -11,14 +11,14 @@ import { isSlow } from '../../patterns/slow-thresholds.js';
 export const lookupTargetOf = (target: string): string => `${target}, look-ups`;
 
 /** Returns true for a small request that a node serves without any store or provider. */
-export const needsOnlyNode = (request: HttpRequest, cluster: Cluster): boolean =>
-  request.method === 'GET' &&
-  request.step === undefined &&
-  request.jar === undefined &&
-  request.needsCache !== true &&
-  !needsTokenLookup(request, cluster);
+export function needsOnlyNode(request: HttpRequest, cluster: Cluster): boolean {
+  const isStepOfUserTest = request.step !== undefined;
+  const usesCookies = request.jar !== undefined;
+  if (request.method !== 'GET' || isStepOfUserTest || usesCookies) return false;
+  return request.needsCache !== true && !needsTokenLookup(request, cluster);
+}
 
-/** Returns what an outcome means for a node's lookups. A slow server error counts as a time-out: the node gave up waiting for its database. */
+/** Turns a slow server error into a time-out, because the node gave up waiting for its database. Other outcomes are unchanged. */
 export function lookUpOutcome(outcome: Outcome): Outcome {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return outcome;
   const { status, headersMs } = outcome.answer;

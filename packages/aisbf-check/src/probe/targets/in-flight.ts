@@ -6,20 +6,23 @@ import type { TargetHealth } from './target-health.js';
 /** Once a read has waited this long, a short pause of this process no longer changes what it shows. */
 const LONG_WAIT_MS = 500;
 
-/** This probe collects the measurements of the Redis watch. It only sleeps, and waits for no response. */
+/** This probe fetches the results of a background poll of Redis. It only sleeps, and waits for no response. */
 const isRedisWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
 
 /** Returns how long a request must have waited before this process may pause without distorting its measurement. */
 export function safeToPauseAfterMs(request: ProbeRequest, health: TargetHealth): number {
   const chat = request.kind === 'http' ? request.chat : undefined;
-  // A chat is timed against its latency limit, and a stream chunk by chunk.
-  if (chat !== undefined) return (chat.stream ? undefined : chat.lateAfterMs) ?? Number.POSITIVE_INFINITY;
+  if (chat !== undefined) {
+    // A stream is timed chunk by chunk, so a pause is never safe. Any other chat is timed only until its latency limit has passed.
+    if (chat.stream) return Number.POSITIVE_INFINITY;
+    return chat.lateAfterMs ?? Number.POSITIVE_INFINITY;
+  }
   return isRedisWatch(request) || health.wasLastReadSlow(request) ? 0 : LONG_WAIT_MS;
 }
 
-/** Summarises how long requests have been waiting, given each with the time when it was sent. */
+/** Returns `long` if all requests have waited for long, `flowing` if some were only just sent, and undefined if none is waiting. */
 export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], nowMs: number): Waiting | undefined {
-  const waitedMs = sent.flatMap(([request, sentMs]) => (isRedisWatch(request) ? [] : nowMs - sentMs));
+  const waitedMs = sent.filter(([request]) => !isRedisWatch(request)).map(([, sentMs]) => nowMs - sentMs);
   if (waitedMs.length === 0) return undefined;
   return waitedMs.every((ms) => ms >= LONG_WAIT_MS) ? 'long' : 'flowing';
 }
@@ -83,7 +86,7 @@ export class InFlight {
     return new Set(overdue.map(([{ to }]) => destinationName(to)));
   }
 
-  /** Returns the targets with a request whose order of arrival is evaluated. Another request in between would change that order. */
+  /** Returns the targets that are getting a series of requests in a fixed order (`inTurn`). Another request would disturb that series. */
   orderedTargets(): ReadonlySet<string> {
     return new Set([...this.#httpRequests.keys()].filter(({ inTurn }) => inTurn === true).map(({ to }) => destinationName(to)));
   }

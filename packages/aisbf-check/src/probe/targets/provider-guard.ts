@@ -4,11 +4,15 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
+// A node disables a provider for a while after repeated failures, which is called a cooldown. This file keeps the tool from causing one.
+// A direct chat names one provider. A rotation is a route that chooses among several. A result of kind `meaning` is a parsed response.
+
 const describe = (result: ChatResult): string =>
   result.kind === 'unanswered'
     ? `no response (${result.class})`
     : `${result.code}${result.late ? ' too late' : ''}, status ${result.status}`;
 
+/** Whether the chat failed or was late in a way that its provider may have caused. */
 export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
   if (result.code === 'in-cooldown' || result.late) return true;
@@ -19,6 +23,15 @@ export function countsAgainstProvider(result: ChatResult): boolean {
 const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
   to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
 
+const isCompletion = (result: ChatResult): boolean => result.kind === 'meaning' && result.code === 'completed';
+
+/** Names the kind of chat for a message. */
+function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throughBalancer: boolean): string {
+  if (throughBalancer) return 'a chat through the balancer';
+  return stream ? 'a stream' : `a ${kind}`;
+}
+
+/** Whether the node needs Redis to serve the request. */
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
 
 /** A call that failed at a provider. If the members of a route are unknown, `provider` is the name of that route. */
@@ -32,8 +45,8 @@ interface ProviderState {
   readonly good: boolean;
   readonly why?: string;
   /**
-   * Set if the provider is blocked only because the chat with this key was correct but late. That may be chance, so the next direct chat
-   * is allowed. If that one is in time, the state `before` is restored.
+   * Set if the provider is blocked only because the chat with this `key` was correct but late. That may be chance, so after the first late
+   * chat (`isFirst`) one more direct chat is allowed. If that chat is in time, the state `before` is restored.
    */
   readonly late?: { readonly key: string; readonly before: ProviderState | undefined; readonly isFirst: boolean };
 }
@@ -51,7 +64,7 @@ export class ProviderGuard {
   readonly #hung = new Set<string>();
   #cacheGone: Outcome | undefined;
 
-  /** @param harmAllowed true forbids nothing */
+  /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
   constructor(readonly harmAllowed: boolean) {}
 
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
@@ -88,12 +101,14 @@ export class ProviderGuard {
   /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
   record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
+    // `sentinel` is the name of a route whose providers are unknown.
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
-    if (chat.confirms !== undefined && result.kind === 'meaning' && result.code === 'completed' && !failed) this.#clear(chat.confirms);
-    // A rotation may have failed over, so its completion clears none of its members. Neither does a completion from an unknown node.
-    const completed = result.kind === 'meaning' && result.code === 'completed' && chat.kind === 'direct' && targets.length === 1;
+    const { confirms: repeatedLateKey } = chat;
+    if (repeatedLateKey !== undefined && isCompletion(result) && !failed) this.#clear(repeatedLateKey);
+    // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
+    const completed = isCompletion(result) && chat.kind === 'direct' && targets.length === 1;
     if (!failed && !completed) return;
     for (const target of targets) {
       for (const provider of chat.providers) {
@@ -121,11 +136,15 @@ export class ProviderGuard {
     for (const target of targets) {
       for (const provider of chat.providers) {
         const state = this.#stateOf(provider, target);
-        if (state?.late !== undefined && (state.late.key === chat.confirms || (state.late.isFirst && !needsDirectSuccess))) continue;
+        if (state?.late !== undefined) {
+          const repeatsLateChat = state.late.key === chat.confirms;
+          const isSecondChance = state.late.isFirst && !needsDirectSuccess;
+          if (repeatsLateChat || isSecondChance) continue;
+        }
         if (state && !state.good) return `${provider} failed on ${target} before: ${state.why}`;
-        if (needsDirectSuccess && !state && (!throughBalancer || this.#respondingTargets.has(target))) {
-          const container = throughBalancer ? 'a chat through the balancer' : chat.stream ? 'a stream' : `a ${chat.kind}`;
-          return `${provider} has not completed a direct chat on ${target}, and a failure within ${container} could put it into cooldown`;
+        const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
+        if (needsDirectSuccess && state === undefined && mayReachTarget) {
+          return `${provider} has not completed a direct chat on ${target}, and a failure within ${describeChat(chat, throughBalancer)} could put it into cooldown`;
         }
       }
     }

@@ -1,15 +1,19 @@
 import { type LimitResponse, MIN_BURST } from '../../contracts/client-limits.js';
 
+/** The gap between requests after the first rejection. It doubles with each further rejection. */
 const FIRST_GAP_MS = 50;
-/** This is longer than the window of a limit that also counts rejected requests. */
+/** Some limits also count rejected requests. The largest gap is longer than their window, so that they can recover. */
 const MAX_GAP_MS = 12_800;
-/** The longest gap after an accepted request. An ambiguous rejection that still comes at this pace is not a rate limit. */
+/** After an accepted request the gap shrinks to below this. If an ambiguous rejection still comes at this pace, it is no rate limit. */
 const CALM_GAP_MS = 1_600;
 const GAP_FACTOR_AFTER_SUCCESS = 0.85;
 /** Pacing ends this long after the first rejection, which covers 2 windows of a per-minute limit. */
 const MAX_PACING_MS = 130_000;
 
-/** A limit that allows no burst must accept 5 requests per second. A tighter limit is reported as a finding. */
+/**
+ * A tight limit allows no burst of requests. Requests then go out at just under 5 per second. If the limit rejects that pace too, pacing is
+ * given up, and the limit is reported as a finding.
+ */
 const NO_BURST_LIMIT = { gapMs: 205, maxSlowdowns: 2, maxRetryAfterMs: 2_000 } as const;
 
 /** Spaces out the requests to one target after it has rate-limited one. All times are milliseconds since the run began. */
@@ -42,17 +46,19 @@ export class RateLimitPace {
   }
 
   /** Slows down after a rejection. Returns true if the request should be sent again, and false if the rejection is its result. */
-  recordRejected({ isCertain, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
+  recordRejected({ isCertain: isSurelyRateLimit, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
     // Requests that were in flight together count as one rejection.
     if (sentMs > this.#slowedAtMs) {
       this.#slowedAtMs = nowMs;
       this.#slowdowns += 1;
       this.#gapMs = this.#isTight ? NO_BURST_LIMIT.gapMs : Math.min(MAX_GAP_MS, Math.max(FIRST_GAP_MS, 2 * this.#gapMs));
     }
-    this.#maySpeedUp = isCertain && !this.#isTight;
+    this.#maySpeedUp = isSurelyRateLimit && !this.#isTight;
     this.#nextMs = Math.max(this.#nextMs, nowMs + Math.max(this.#gapMs, retryAfterMs));
     const isTooTight = this.#isTight && (this.#slowdowns > NO_BURST_LIMIT.maxSlowdowns || retryAfterMs > NO_BURST_LIMIT.maxRetryAfterMs);
-    this.#hasGivenUp ||= isTooTight || this.#nextMs > this.#untilMs || (!isCertain && this.#gapMs > CALM_GAP_MS);
+    const isOutOfTime = this.#nextMs > this.#untilMs;
+    const isNoRateLimit = !isSurelyRateLimit && this.#gapMs > CALM_GAP_MS;
+    this.#hasGivenUp ||= isTooTight || isOutOfTime || isNoRateLimit;
     return !this.#hasGivenUp;
   }
 }

@@ -6,11 +6,12 @@ import { pause } from '../transports/pause.js';
 import { RateLimitPace } from './rate-limit-pace.js';
 
 const targetOf = ({ to }: HttpRequest): string => destinationName(to);
-/** A node limits each token separately. */
+/** Names a target together with the identity that calls it, such as `node-1 alice`, because a node limits each token separately. */
 const callerOf = (request: HttpRequest): string => `${targetOf(request)} ${request.factors.identity ?? request.bearer.kind}`;
 
 /** Tracks the rate limits that a run has hit, and paces later requests so that they are accepted. */
 export class RateLimits {
+  // The keys of both maps are targets, for limits of a gateway, and callers, for limits of a node.
   readonly #acceptedCounts = new Map<string, number>();
   readonly #paces = new Map<string, RateLimitPace>();
 
@@ -22,9 +23,11 @@ export class RateLimits {
   /** Waits until the request may be sent. Returns false at once if that would be later than `latestMs`. */
   async waitForSlot(request: HttpRequest, latestMs: number): Promise<boolean> {
     for (const pace of this.#pacesOf(request)) {
-      for (let ms = pace.reserveSlot(this.now()); ms > 0 && !this.signal.aborted; ms = pace.reserveSlot(this.now())) {
-        if (this.now() + ms > latestMs) return false;
-        await pause(ms, this.signal);
+      for (;;) {
+        const waitMs = pace.reserveSlot(this.now());
+        if (waitMs <= 0 || this.signal.aborted) break;
+        if (this.now() + waitMs > latestMs) return false;
+        await pause(waitMs, this.signal);
       }
     }
     return true;
@@ -57,6 +60,7 @@ export class RateLimits {
   }
 
   #pacesOf(request: HttpRequest): readonly RateLimitPace[] {
-    return this.#paces.size === 0 ? [] : [callerOf(request), targetOf(request)].flatMap((name) => this.#paces.get(name) ?? []);
+    if (this.#paces.size === 0) return [];
+    return [callerOf(request), targetOf(request)].map((name) => this.#paces.get(name)).filter((pace) => pace !== undefined);
   }
 }

@@ -2,7 +2,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 
 /** A request that waits this many times longer than the slowest response is hanging, and not merely slow. */
 const SLOWEST_FACTOR = 10;
-/** This many times the mean response is enough to see a stopped target come back. */
+/** A target that hangs gets a time-out of this many times the mean response time. That is enough to notice when it recovers. */
 const MEAN_FACTOR = 3;
 /** Fewer responses say little about how slow the next one may be. */
 const MIN_RESPONSES = 5;
@@ -41,7 +41,9 @@ export class ResponseTimes {
 
   /** Returns a time-out of at least `minMs` that a typical response would not reach, or undefined if no similar request got one. */
   shortTimeoutMs(request: HttpRequest, minMs: number): number | undefined {
-    const [statistics] = groupsOf(request).flatMap((group) => this.#groups.get(group) ?? []);
+    const statistics = groupsOf(request)
+      .map((group) => this.#groups.get(group))
+      .find((known) => known !== undefined);
     return statistics && Math.max(minMs, Math.ceil((MEAN_FACTOR * statistics.totalMs) / statistics.count));
   }
 }

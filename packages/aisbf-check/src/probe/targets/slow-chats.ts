@@ -3,18 +3,22 @@ import type { SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 
+// A released AISBF node serves nobody while it waits for some provider types (docs/internals/aisbf 12.B 11). So when a chat is slow, a
+// trivial request, the side probe, tests whether the whole node is blocked. Requests that may be stuck behind the chat get more time.
+
 /** A request behind a pending chat checks this often whether that chat has ended. */
 const RECHECK_MS = 500;
 
 interface SlowChat {
   readonly request: HttpRequest;
   readonly sentMs: number;
+  /** The chat's time-out. */
   readonly limitMs: number;
   end?: { readonly atMs: number; readonly isAnswered: boolean };
   sideProbe?: { readonly atMs: number; answeredMs?: number };
 }
 
-/** Sends `GET /` to a node when it has a free slot, unless `begin` then returns false. Resolves to true if a response came. */
+/** Sends the side probe, `GET /`, once the node has a free slot. `begin` is called just before, and cancels it by returning false. */
 export type SendSideProbe = (node: string, begin: () => boolean) => Promise<boolean>;
 
 /** The balancer may choose any node. */
@@ -25,10 +29,7 @@ function leavesNodeResponsive({ sideProbe }: SlowChat): boolean {
   return sideProbe?.answeredMs !== undefined && sideProbe.answeredMs - sideProbe.atMs < SLOW_CHAT_MS;
 }
 
-/**
- * Tracks chats that take long. A released node serves nobody while it waits for some provider types (docs/internals/aisbf 12.B 11), so a
- * side probe tests whether the node stands still, and requests that may be queued behind such a chat get more time.
- */
+/** Tracks the chats that take long, sends their side probes, and extends the time-outs of the requests behind them. */
 export class SlowChats {
   readonly #chats: SlowChat[] = [];
 
@@ -53,15 +54,20 @@ export class SlowChats {
   /** Returns how much longer to wait for a request whose limit has passed. The time behind another chat of this run does not count. */
   extensionMs(request: HttpRequest, sentMs: number, limitMs: number): number {
     const now = this.now();
-    const chatsAhead = this.#chats.filter(
-      (chat) =>
-        chat.request !== request && chat.sentMs < sentMs + limitMs && mayShareNode(chat.request, request) && !leavesNodeResponsive(chat),
-    );
-    return chatsAhead.reduce((longestMs, { end, limitMs: chatLimitMs }) => {
-      // Requests with equal limits on a node that hangs must not extend each other.
-      if (end === undefined) return chatLimitMs > limitMs ? Math.max(longestMs, RECHECK_MS) : longestMs;
-      return end.isAnswered ? Math.max(longestMs, end.atMs + limitMs - now) : longestMs;
-    }, 0);
+    let longestMs = 0;
+    for (const chat of this.#chats) {
+      const wasSentBeforeTimeout = chat.sentMs < sentMs + limitMs;
+      const mayBlockRequest = mayShareNode(chat.request, request) && !leavesNodeResponsive(chat);
+      if (chat.request === request || !wasSentBeforeTimeout || !mayBlockRequest) continue;
+      if (chat.end === undefined) {
+        // Only a chat with a longer limit extends the request. With equal limits, requests to a hanging node would extend each other forever.
+        if (chat.limitMs > limitMs) longestMs = Math.max(longestMs, RECHECK_MS);
+      } else if (chat.end.isAnswered) {
+        // The request's limit starts again at the end of the chat.
+        longestMs = Math.max(longestMs, chat.end.atMs + limitMs - now);
+      }
+    }
+    return longestMs;
   }
 
   async #becameSlow(chat: SlowChat): Promise<void> {
@@ -72,7 +78,7 @@ export class SlowChats {
       return chat.end === undefined;
     });
     if (chat.sideProbe === undefined) return;
-    // A side probe that was refused or reset at once shows nothing, and one that timed out shows a standstill.
+    // A side probe that was refused or reset at once shows nothing. One that timed out shows a blocked node.
     if (isAnswered || this.now() - chat.sideProbe.atMs >= SLOW_CHAT_MS) chat.sideProbe.answeredMs = this.now();
     else delete chat.sideProbe;
   }

@@ -10,11 +10,11 @@ import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import { lookUpOutcome, lookupTargetOf, needsOnlyNode } from './database-lookups.js';
 import { ALL_CHATS, ALL_READS, endpointOf, ResponseTimes } from './response-times.js';
 
-/** A refused connection is not among these errors, because it costs no time and proves nothing about the next attempt. */
+/** One of these errors is enough to give up on a target. A refused connection is not listed, because trying again costs no time. */
 const UNREACHABLE: ReadonlySet<ErrorClass> = new Set(['connect-timeout', 'unreachable', 'proxy']);
-/** A target that never responded is given up after this many time-outs, or after one for each of its concurrent requests. */
+/** A target that never responded is given up after this many time-outs, or after `limits.perNode` time-outs if that is more. */
 const MIN_TIMEOUTS_TO_GIVE_UP = 3;
-/** A target that has responded is given up after this many time-outs in a row, of which some cannot be due to a store or provider. */
+/** A target that has responded is given up after `all` time-outs in a row, if no store or provider can explain `ownFault` of them. */
 const TIMEOUTS_IN_ROW_TO_GIVE_UP = { all: 12, ownFault: 2 } as const;
 /** After this many time-outs a target is known to be unhealthy, so its requests get even shorter ones. */
 const MANY_TIMEOUTS = 4;
@@ -58,15 +58,18 @@ export class TargetHealth {
   /** Learns from the outcome of an HTTP request. */
   record(request: HttpRequest, outcome: Outcome): void {
     const target = targetOf(request);
-    // A spec may set a short time-out or call a slow endpoint, which must not shorten the wait for other requests.
+    // A step of a user-written test (a spec) may set a short time-out or call a slow endpoint. That must not shorten other waits.
     const isLostSpecStep = request.step !== undefined && outcome.kind === 'unanswered';
     if (isLostSpecStep && request.step?.timeoutMs !== undefined) return;
     // Behind a balancer, other nodes may still respond.
     const isNode = request.to.kind === 'node';
     this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
-    // A chat may be waiting for its provider, so its time-out says nothing about the database.
-    if ((request.chat === undefined || outcome.kind === 'answered') && needsTokenLookup(request, this.cluster))
+    // A node's token lookups in MySQL are tracked as a target of their own. A chat's time-out says nothing about them, because the chat
+    // may be waiting for its provider.
+    const isEvidenceOfLookup = request.chat === undefined || outcome.kind === 'answered';
+    if (isEvidenceOfLookup && needsTokenLookup(request, this.cluster)) {
       this.recordReachability(lookupTargetOf(target), lookUpOutcome(outcome), isNode);
+    }
     if (!isLostSpecStep) this.#recordTiming(this.#stateOf(target), request, outcome);
   }
 
@@ -130,7 +133,9 @@ export class TargetHealth {
    */
   skipIfSlow({ to, chat, effect, fresh }: HttpRequest): Outcome | undefined {
     const target = destinationName(to);
-    const isAlwaysSent = (chat === undefined && effect !== 'read') || (to.kind === 'balancer' && fresh === true);
+    const isWrite = chat === undefined && effect !== 'read';
+    const samplesBalancer = to.kind === 'balancer' && fresh === true;
+    const isAlwaysSent = isWrite || samplesBalancer;
     if (isAlwaysSent || !this.isAlwaysSlow(target)) return undefined;
     const seconds = (this.#stateOf(target).quickestMs / 1000).toFixed(1);
     return withheld('known-slow', `${to.kind === 'balancer' ? 'the balancer' : target} takes ${seconds} s or more for every response`);
@@ -143,6 +148,7 @@ export class TargetHealth {
     if (targetFailure !== undefined || !needsTokenLookup(request, this.cluster)) return targetFailure;
     const lookupFailure = this.knownFailureOf(lookupTargetOf(target));
     if (lookupFailure !== undefined || request.to.kind !== 'balancer') return lookupFailure;
+    // A request through the balancer is pointless only if the lookups of every node were given up.
     const nodeFailures = possibleTargetsOf(request, this.cluster).map((node) => this.knownFailureOf(lookupTargetOf(node)));
     return nodeFailures.includes(undefined) ? undefined : nodeFailures[0];
   }
@@ -164,16 +170,16 @@ export class TargetHealth {
     const state = this.#stateOf(targetOf(request));
     // A node may still be waiting for the provider of a chat, which is no reason to hurry its reads.
     const relevantTimeouts = state.timeouts - (request.chat === undefined ? state.chatTimeouts : 0);
-    // Nodes wait in vain for a store that hangs, so they need not time out first.
+    // If MySQL or Redis hangs, the nodes will hang too. So time-outs are shortened even before a node has timed out.
     const isStoreHanging = this.#hangingStores.size > 0;
     if (relevantTimeouts <= 0 && !isStoreHanging) return undefined;
     if ((state.hangsSinceResponse ?? 0) >= MANY_TIMEOUTS) {
       const minMs = request.effect === 'read' ? MIN_TIMEOUT_MS.hangingTarget : MIN_TIMEOUT_MS.usual;
       return this.#responseTimes.shortTimeoutMs(request, minMs) ?? request.chat?.lateAfterMs;
     }
-    const factor = relevantTimeouts >= MANY_TIMEOUTS ? 0.5 : 1;
-    if (request.chat === undefined) return this.#readTimeoutMs(request, factor);
-    if (state.hasLostChat) return this.#responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * factor);
+    const scale = relevantTimeouts >= MANY_TIMEOUTS ? 0.5 : 1;
+    if (request.chat === undefined) return this.#readTimeoutMs(request, scale);
+    if (state.hasLostChat) return this.#responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * scale);
     // The first chat gets its whole latency limit, to show whether chats are lost there or only slow.
     if (request.chat.lateAfterMs === undefined) return undefined;
     const minMs = Math.max(MIN_TIMEOUT_MS.usual, request.chat.lateAfterMs);
@@ -187,11 +193,11 @@ export class TargetHealth {
     return this.hasTimedOut(targetOf(request)) ? MIN_TIMEOUT_MS.hangingTarget : timeoutMs;
   }
 
-  #readTimeoutMs(request: HttpRequest, factor = 1): number | undefined {
+  #readTimeoutMs(request: HttpRequest, scale = 1): number | undefined {
     if (request.effect !== 'read') return undefined;
     return (
-      this.#responseTimes.safeTimeoutMs(endpointOf(request), MIN_TIMEOUT_MS.usual * factor) ??
-      this.#responseTimes.safeTimeoutMs(ALL_READS, MIN_TIMEOUT_MS.unknownEndpoint * factor)
+      this.#responseTimes.safeTimeoutMs(endpointOf(request), MIN_TIMEOUT_MS.usual * scale) ??
+      this.#responseTimes.safeTimeoutMs(ALL_READS, MIN_TIMEOUT_MS.unknownEndpoint * scale)
     );
   }
 
@@ -209,7 +215,9 @@ export class TargetHealth {
     // A server error may come after the node has waited for something in vain, so it is no typical response time.
     if (status < 500) this.#responseTimes.record(request, headersMs);
     // Requests on a new connection are left out, because connecting alone may be slow.
-    if (isChat || request.fresh === true || request.step !== undefined || request.to.kind === 'neighbour') return;
+    const isComparableRead = !isChat && request.fresh !== true && request.step === undefined;
+    const goesToOtherCluster = request.to.kind === 'neighbour';
+    if (!isComparableRead || goesToOtherCluster) return;
     state.quickestMs = Math.min(state.quickestMs, headersMs);
     state.timedResponses++;
   }

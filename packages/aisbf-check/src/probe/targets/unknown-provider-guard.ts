@@ -15,52 +15,55 @@ const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gate
 /** This many ambiguous failures before any completion are blamed on a provider, which is what the failing nodes have in common. */
 const MAX_AMBIGUOUS_FAILURES = 2;
 
-interface Group {
-  readonly completed: boolean;
-  readonly doubtful: number;
-  readonly stopped?: string;
+interface RouteState {
+  readonly hasCompletedChat: boolean;
+  readonly ambiguousFailures: number;
+  /** Set once the route must get no further chats. */
+  readonly stopReason?: string;
 }
 
-const NEW_GROUP: Group = { completed: false, doubtful: 0 };
+const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 0 };
 
 /**
- * Protects the providers behind a route whose members are unknown; its chats form a group. A failing member may be put into cooldown on all
- * nodes, so one provider failure stops the group everywhere. A node's own failure does not, and the next node is tried.
+ * Protects the providers behind a route when it is unknown which providers those are. Repeated failures may disable a provider on all
+ * nodes, so one provider failure stops the route's chats everywhere. After a failure of the node itself, the next node is still tried.
  */
 export class UnknownProviderGuard {
-  readonly #groups = new Map<string, Group>();
+  readonly #routes = new Map<string, RouteState>();
 
-  record(name: string, key: string, result: ChatResult): void {
-    const group = this.#groups.get(name) ?? NEW_GROUP;
-    if (group.stopped === undefined) this.#groups.set(name, withResult(group, key, result));
+  record(route: string, requestKey: string, result: ChatResult): void {
+    const state = this.#routes.get(route) ?? UNTRIED_ROUTE;
+    if (state.stopReason === undefined) this.#routes.set(route, withResult(state, requestKey, result));
   }
 
-  stop(name: string, why: string): void {
-    this.#groups.set(name, { ...NEW_GROUP, stopped: why });
+  stop(route: string, stopReason: string): void {
+    this.#routes.set(route, { ...UNTRIED_ROUTE, stopReason });
   }
 
-  /** Returns why no further chat of the group may be sent, or undefined. */
-  forbids(name: string): string | undefined {
-    const stopped = this.#groups.get(name)?.stopped;
-    return stopped === undefined ? undefined : `the members of ${name} are unknown, and ${stopped}`;
+  /** Returns why the route must get no further chat, or undefined. */
+  forbids(route: string): string | undefined {
+    const stopReason = this.#routes.get(route)?.stopReason;
+    return stopReason === undefined ? undefined : `the members of ${route} are unknown, and ${stopReason}`;
   }
 }
 
-function withResult(group: Group, key: string, result: ChatResult): Group {
+/** Returns the state of a route after one more chat. In the reasons, "them" refers to the route's providers. */
+function withResult(state: RouteState, requestKey: string, result: ChatResult): RouteState {
   if (result.kind === 'unanswered')
-    return NEVER_SENT.has(result.class) ? group : withAmbiguousFailure(group, key, `no response (${result.class})`);
+    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, requestKey, `no response (${result.class})`);
   if (result.code === 'completed') {
     return result.failedOver === true
-      ? { ...group, stopped: `the response to ${key} says that one of them failed` }
-      : { ...group, completed: true };
+      ? { ...state, stopReason: `the response to ${requestKey} says that one of them failed` }
+      : { ...state, hasCompletedChat: true };
   }
   if (PROVIDER_FAILURES.has(result.code))
-    return { ...group, stopped: `one of them failed: ${result.code}, status ${result.status}, to ${key}` };
-  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(group, key, `${result.code}, status ${result.status}`) : group;
+    return { ...state, stopReason: `one of them failed: ${result.code}, status ${result.status}, to ${requestKey}` };
+  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(state, requestKey, `${result.code}, status ${result.status}`) : state;
 }
 
-function withAmbiguousFailure(group: Group, key: string, failure: string): Group {
-  const updated = { ...group, doubtful: group.doubtful + 1 };
-  if (updated.completed || updated.doubtful < MAX_AMBIGUOUS_FAILURES) return updated;
-  return { ...updated, stopped: `${MAX_AMBIGUOUS_FAILURES} nodes failed alike, which a provider may have caused: ${failure}, to ${key}` };
+function withAmbiguousFailure(state: RouteState, requestKey: string, failure: string): RouteState {
+  const updated = { ...state, ambiguousFailures: state.ambiguousFailures + 1 };
+  if (updated.hasCompletedChat || updated.ambiguousFailures < MAX_AMBIGUOUS_FAILURES) return updated;
+  const stopReason = `${MAX_AMBIGUOUS_FAILURES} nodes failed alike, which a provider may have caused: ${failure}, to ${requestKey}`;
+  return { ...updated, stopReason };
 }

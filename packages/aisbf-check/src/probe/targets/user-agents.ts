@@ -10,8 +10,14 @@ const CLIENT_USER_AGENT = 'OpenAI/Python 1.51.0';
 /** Firewall rules respond with these statuses. */
 const FIREWALL_STATUSES: readonly number[] = [400, 401, 403, 404, 406, 418, 451];
 
-/** The User-Agents of the control requests, in order; undefined is ours. A failure of every 2nd or 3rd request cannot produce this pattern. */
-const CONTROL_USER_AGENTS = [CLIENT_USER_AGENT, CLIENT_USER_AGENT, undefined, undefined, CLIENT_USER_AGENT] as const;
+/** Stands for the default User-Agent of aisbf-check. */
+const OUR_USER_AGENT = undefined;
+
+/**
+ * Control requests are harmless copies of a rejected request, sent with these User-Agents in turn. The order is irregular, so that a
+ * failure of every 2nd or 3rd request cannot look like a firewall rule.
+ */
+const CONTROL_USER_AGENTS = [CLIENT_USER_AGENT, CLIENT_USER_AGENT, OUR_USER_AGENT, OUR_USER_AGENT, CLIENT_USER_AGENT] as const;
 
 /** Sends a control request. An undefined `userAgent` means ours. */
 type SendControl = (request: HttpRequest, userAgent: string | undefined) => Promise<Outcome>;
@@ -19,11 +25,11 @@ type SendControl = (request: HttpRequest, userAgent: string | undefined) => Prom
 const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
 
 function isRefused(request: HttpRequest, outcome: Outcome): boolean {
-  const reading = readResponse(request, outcome);
-  return FIREWALL_STATUSES.includes(reading.status ?? 0) && reading.isFromGateway;
+  const response = readResponse(request, outcome);
+  return FIREWALL_STATUSES.includes(response.status ?? 0) && response.isFromGateway;
 }
 
-/** Firewall rules often apply only to some paths or methods. */
+/** Returns the target, method and first path segment of a request. Firewall rules often apply only to such a scope. */
 const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationName(to)} ${method} ${pathRoot(path)}`;
 
 /** Returns a copy of the request that has no side effect. A chat with an empty body reaches no provider. */
@@ -32,6 +38,7 @@ function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect
   return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...(method === 'POST' ? { body: {} } : {}) };
 }
 
+/** Returns true if every control request with the client's User-Agent is accepted, and every one with ours is rejected. */
 async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Promise<boolean> {
   for (const userAgent of CONTROL_USER_AGENTS) {
     const outcome = await send(control, userAgent);
@@ -42,13 +49,14 @@ async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Prom
 }
 
 /**
- * Detects targets whose firewall rejects the User-Agent of aisbf-check, and switches to that of a common client for them. If a target
- * accepted ours earlier in the run, its rejection is a ban and stays the result.
+ * Detects targets whose firewall rejects the User-Agent of aisbf-check, and sends them the User-Agent of a common client instead. If the
+ * target accepted our User-Agent earlier in the run, the User-Agent is not the cause, and the rejection is recorded as it is.
  */
 export class UserAgents {
   readonly #acceptingScopes = new Set<string>();
   readonly #trials = new Map<string, Promise<boolean>>();
   readonly #switchedTargets = new Set<string>();
+  /** Whether a dropped connection may still be a firewall's reaction to the User-Agent. */
   #areDropsSuspect = true;
 
   constructor(readonly send: SendControl) {}

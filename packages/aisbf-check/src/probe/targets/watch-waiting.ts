@@ -6,20 +6,21 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 const NOTICE_AFTER_MS = 3000;
 const CHECK_EVERY_MS = 500;
 
-/** Called once for each component that has left a read without a response for so many seconds. */
+/** Called with the components that have left a read without a response for `seconds`. Each component is reported once. */
 export type OnWaiting = (components: readonly string[], seconds: number) => void;
 
-/** Called repeatedly with everything that the run has been waiting for since seconds, chats included. It is called once with an empty list when that ends. */
+/** Called repeatedly with everything that has kept the run waiting for seconds, chats included, and once with an empty list afterwards. */
 export type OnPending = (descriptions: readonly string[]) => void;
 
-/** Returns the component that a read goes to, or nothing for a probe that may take long on a healthy cluster. */
-function componentOfRead(request: ProbeRequest): string | [] {
+/** Returns the component that a read goes to, or undefined for a probe that may take long on a healthy cluster. */
+function componentOfRead(request: ProbeRequest): string | undefined {
   if (request.kind === 'sql') return 'MySQL';
-  if (request.kind === 'redis') return request.op.name === 'watched' ? [] : 'Redis';
-  return request.kind === 'http' && request.method === 'GET' ? destinationName(request.to) : [];
+  // The operation `watched` deliberately waits until a background poll of Redis has ended.
+  if (request.kind === 'redis') return request.op.name === 'watched' ? undefined : 'Redis';
+  return request.kind === 'http' && request.method === 'GET' ? destinationName(request.to) : undefined;
 }
 
-function describePending(request: ProbeRequest): string | [] {
+function describePending(request: ProbeRequest): string | undefined {
   if (request.kind !== 'http') return componentOfRead(request);
   const target = destinationName(request.to);
   if (request.chat === undefined) return target;
@@ -28,7 +29,7 @@ function describePending(request: ProbeRequest): string | [] {
 }
 
 /**
- * Reports what keeps the run waiting. Only the time-out will show whether a component hangs or is slow, but the user can already look at it.
+ * Starts a timer that reports what keeps the run waiting, so that the user can investigate before the time-out. Dispose it to stop it.
  *
  * @param waitingFor returns the probes that were sent at least `ms` ago and have no response
  */
@@ -41,10 +42,12 @@ export function watchWaiting(
   let wasPending = false;
   const timer = setInterval(() => {
     const requests = waitingFor(NOTICE_AFTER_MS);
-    const newComponents = uniq(requests.flatMap(componentOfRead)).filter((name) => !reported.has(name));
+    const components = requests.map(componentOfRead).filter((name) => name !== undefined);
+    const newComponents = uniq(components).filter((name) => !reported.has(name));
     for (const name of newComponents) reported.add(name);
     if (newComponents.length > 0) onWaiting?.(newComponents.toSorted(), NOTICE_AFTER_MS / 1000);
-    const pending = uniq(requests.flatMap(describePending)).toSorted();
+    const descriptions = requests.map(describePending).filter((text) => text !== undefined);
+    const pending = uniq(descriptions).toSorted();
     if (pending.length > 0 || wasPending) onPending?.(pending);
     wasPending = pending.length > 0;
   }, CHECK_EVERY_MS).unref();

@@ -1,6 +1,11 @@
+// Extracts codes and messages from the errors that Node and its network libraries throw.
+
+/** Causes are followed only this deep, so that a cycle cannot recurse forever. */
+const MAX_CAUSE_DEPTH = 5;
+
 /** Returns an error, its causes, and the parts of an AggregateError (one per address tried), outermost first. */
 function chainOf(thrown: unknown, depth = 0): readonly Error[] {
-  if (!(thrown instanceof Error) || depth > 5) return [];
+  if (!(thrown instanceof Error) || depth > MAX_CAUSE_DEPTH) return [];
   const parts: readonly unknown[] = thrown instanceof AggregateError ? thrown.errors : [];
   return [thrown, ...chainOf(thrown.cause, depth + 1), ...parts.flatMap((part) => chainOf(part, depth + 1))];
 }
@@ -10,14 +15,15 @@ export function codesOf(thrown: unknown): readonly string[] {
   return chainOf(thrown).flatMap((error) => ('code' in error && typeof error.code === 'string' ? [error.code] : []));
 }
 
-/** Returns the message of a thrown value, with its code. An AggregateError has no message, so that of its first part is used. */
+/** Returns the message of a thrown value, with its code. An AggregateError has no message, so the first inner message is used. */
 export function describeThrown(thrown: unknown): string {
   const [first, ...others] = chainOf(thrown);
   if (!first) return String(thrown);
   const withMessage = [first, ...others].find((error) => error.message !== '');
   const code = codesOf(thrown)[0];
   const message = withMessage?.message ?? first.name;
-  return code === undefined || code === UNNAMED_CERTIFICATE_ERROR || message.includes(code) ? message : `${message} (${code})`;
+  const isCodeHelpful = code !== undefined && code !== UNNAMED_CERTIFICATE_ERROR && !message.includes(code);
+  return isCodeHelpful ? `${message} (${code})` : message;
 }
 
 /** These codes mean that this machine ran out of file descriptors, local ports or memory. The target is not at fault. */

@@ -10,6 +10,7 @@ import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
 interface Attempt extends HttpAttempt {
+  /** Set if a trivial request was sent beside this chat, to test whether the whole node was blocked. */
   readonly sideProbe: SideProbe | undefined;
 }
 
@@ -17,6 +18,7 @@ interface Attempt extends HttpAttempt {
 interface LastAttempt extends Attempt {
   readonly fromMs: number;
   readonly toMs: number;
+  /** What it took to get the request accepted: another User-Agent, or waiting for a rate limit. */
   readonly admission: Admission | undefined;
 }
 
@@ -27,13 +29,14 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
   const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
   // A target that has timed out before gets a shorter wait, which an extension would undo.
+  // Otherwise a request that is stuck behind a slow chat gets more time.
   const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
   const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
   let tried: HttpAttempt;
   try {
-    const anyway = !session.signal.aborted && session.uninterruptible.has(request.key);
-    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible: anyway });
+    const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
+    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible });
   } catch (error) {
     tried = { outcome: outcomeOfThrown(error) };
   }
@@ -62,17 +65,22 @@ export async function sendAndResendIfBlocked(
   const latestMs = session.now() + maxWaitMs;
   const limits: LimitResponse[] = [];
   for (;;) {
-    const isLast = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, latestMs));
+    const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, latestMs));
     const fromMs = session.now();
     const userAgent = userAgents.userAgentFor(request);
     const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
     const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
-    const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
-    const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);
-    const shouldResend = limit !== undefined || (isSuspect && (await userAgents.tryClientUserAgent(request)));
+    // If the request can wait no longer, its response is final even if it is a rejection.
+    const rejection = http === undefined || isWaitTooLong ? undefined : rateLimits.record(request, http, fromMs);
+    const isRateLimited = rejection !== undefined;
+    const mayBeUserAgent = !isRateLimited && userAgent === undefined && userAgents.isSuspect(request, outcome);
+    const hasSwitchedUserAgent = mayBeUserAgent && (await userAgents.tryClientUserAgent(request));
+    const shouldResend = isRateLimited || hasSwitchedUserAgent;
+    if (!shouldResend || session.signal.aborted) return last;
     // A rejected chat produced no completion, so the repeat costs only a request.
-    if (!shouldResend || session.signal.aborted || session.budget.charge(omit(request, ['chat'])) !== undefined) return last;
-    if (limit !== undefined) limits.push(limit);
+    const budgetShortfall = session.budget.charge(omit(request, ['chat']));
+    if (budgetShortfall !== undefined) return last;
+    if (isRateLimited) limits.push(rejection);
   }
 }

@@ -12,7 +12,10 @@ export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome
   }
 }
 
-/** A setting that the cluster file lacks skips the request. Any other error is a defect of this tool (class `observer`). */
+/**
+ * Converts an error to an outcome. If the cluster file lacks a needed setting, the request counts as skipped (`withheld`). Any other error
+ * is a defect of this tool, which the class `observer` stands for.
+ */
 export function outcomeOfThrown(error: unknown): Outcome {
   if (error instanceof NeedMissing) return withheld('need-missing', error.message);
   return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${describeThrown(error)}` };

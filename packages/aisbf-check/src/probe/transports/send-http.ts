@@ -14,14 +14,18 @@ import { sendAndResendIfBlocked } from './resend-if-blocked.js';
 /** The pauses before each retry. A request is retried only if this machine failed to send it. */
 const RETRY_PAUSES_MS = [100, 400] as const;
 
-/** How long a request waits for a rate limit if its timing is measured, or if no declared route depends on it. */
+/** The longest wait for a rate limit, for requests that are timed or are not essential. Other requests wait as long as it takes. */
 const SHORT_WAIT_MS = 2_000;
 
 /** After this time a request has surely arrived, so one that hangs does not delay the next in an ordered series. */
 const SURELY_ARRIVED_MS = 250;
 
-const maxWaitOf = ({ afterChats, pauseMs, to }: HttpRequest): number =>
-  pauseMs !== undefined || (afterChats === true && to.kind === 'balancer') ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
+function maxWaitOf({ afterChats, pauseMs, to }: HttpRequest): number {
+  const isPartOfTimedSeries = pauseMs !== undefined;
+  // No declared route depends on the requests that go to the balancer after all chats.
+  const isInessential = afterChats === true && to.kind === 'balancer';
+  return isPartOfTimedSeries || isInessential ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
+}
 
 interface TimedAttempt extends SentRequest {
   /** True for a completion that exceeded the latency limit of its routes. */
@@ -38,19 +42,21 @@ export interface SentRequest {
 /**
  * Sends and records one HTTP request, subject to permissions, locks, limits, the budget and the protection of providers.
  *
- * @param bearerHeld true if the caller is a bracket that counts completions, and already holds the lock on the request's token
+ * @param bearerHeld true if the caller counts the completions of the request's token, and already holds the lock on that token
  */
 export async function sendHttp(session: Session, request: HttpRequest, bearerHeld = false): Promise<Observation> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
   if (forbidden) return session.observe(request, forbidden, session.now());
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
   try {
-    // A repeat would distort the count of a bracket.
+    // A late chat is repeated once, unless the caller counts completions.
     const repeat = bearerHeld ? undefined : confirmationRequest(request);
     const { observation, late } = await withNodeLocks(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
-    // Other chats may have delayed this one. It is repeated alone before its provider is blocked for those that wait for the lock.
-    if (late && repeat !== undefined && session.seen.get(repeat.key) === undefined)
-      await withNodeLocks(session, repeat, true, () => sendAndRecord(session, repeat));
+    // Other chats may have delayed this one, so the repeat has the node to itself. Chats that wait for the lock then see its result.
+    if (late && repeat !== undefined && !session.seen.has(repeat.key)) {
+      const alone = true;
+      await withNodeLocks(session, repeat, alone, () => sendAndRecord(session, repeat));
+    }
     return observation;
   } finally {
     unlock();
@@ -79,7 +85,7 @@ async function acquireLocks(session: Session, request: HttpRequest, locks: reado
   return release;
 }
 
-/** Other chats could delay it. That matters for the repeat of a late chat, and for a chat whose time a spec limits. */
+/** Whether no other chat may delay this one: it repeats (`confirms`) a late chat, or a user-written test limits its time. */
 const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
   chat !== undefined && (chat.confirms !== undefined || step?.isTimed === true);
 
@@ -122,7 +128,7 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
 export const skippedAsUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
 
-/** Returns a skipped outcome if the request could harm a provider now, or is a chat to an unhealthy target. */
+/** Returns a skipped outcome if the request could make a node disable a provider, or is a chat to an unhealthy target. */
 export function forbiddenByHarm(session: Session, request: HttpRequest): Outcome | undefined {
   const unhealthy = request.chat === undefined ? undefined : skippedAsUnhealthy(session, request);
   if (unhealthy !== undefined) return unhealthy;
@@ -136,19 +142,21 @@ const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ?
 export const interrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheld('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
+/** Sends a request unless something forbids it, and retries if this machine failed to send it. */
 async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<TimedAttempt> {
   for (let attempt = 1; ; attempt++) {
-    const substitute =
+    const outcomeWithoutSending =
       interrupted(session) ?? session.health.knownFailure(request) ?? forbiddenByHarm(session, request) ?? chargeBudget(session, request);
-    if (substitute) return { outcome: substitute, fromMs: session.now(), sent: { attempt }, late: false };
+    if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt }, late: false };
     const traceparent = session.trace.next();
     if (request.chat !== undefined) session.waitBudget.chatStarted();
     const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, request, traceparent, maxWaitMs);
     if (request.chat !== undefined) session.waitBudget.chatEnded();
     session.budget.settle(request, outcome);
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
-    if (retryPauseMs === undefined || thrown === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
-      const result = learnFrom(session, request, outcome, fromMs);
+    const isFinal = retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted;
+    if (isFinal) {
+      const result = updateTargetState(session, request, outcome, fromMs);
       const late = result !== undefined && isLateCompletion(result);
       session.waitBudget.record(request, outcome, fromMs, late);
       return { outcome, fromMs, sent: { attempt, traceparent, admission, sideProbe, doneMs: toMs }, late };
@@ -169,7 +177,7 @@ function isLate(session: Session, { chat }: HttpRequest, sentAt: number): boolea
 }
 
 /** Updates what is known about the target and its providers. This runs before the locks are released, so that waiting chats see it. */
-function learnFrom(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
+function updateTargetState(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
   const target = destinationName(request.to);
   session.health.record(request, outcome);
   if (outcome.kind === 'answered') session.providerGuard.recordResponse(target);

@@ -4,6 +4,8 @@ import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
+// Sends commands to the stores, MySQL and Redis. A sequence is a probe with several steps, which removes the test data that it writes.
+
 /** These errors mean that the store is down for every client, not only for this account. */
 const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
 
@@ -16,7 +18,7 @@ export async function runStatement(session: Session, request: SqlRequest): Promi
   return outcome;
 }
 
-/** Checks build keys of the response cache from a provider's redacted endpoint, but Redis has them under the real one. */
+/** Checks see only redacted values, so a cache key that they build may contain a redaction marker. This puts the real value back. */
 function withSecretsRestored({ redactor }: Session, request: RedisRequest): RedisRequest {
   const { op } = request;
   return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
@@ -27,6 +29,7 @@ export async function readInSequence(session: Session, request: ReadRequest): Pr
   if (request.kind !== 'redis') return runStatement(session, request);
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.health.recordStore(request.kind, outcome);
+  // Chats hang while Redis is down, so the guard that decides which chats may be sent is told about it.
   if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
   else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
   return outcome;

@@ -11,17 +11,18 @@ export async function sendTls(session: Session, request: TlsRequest): Promise<vo
   const releaseSlot = await session.concurrency.acquire(target);
   try {
     const fromMs = session.now();
-    session.observe(request, await shakeHands(session, request, target), fromMs);
+    // `observe` writes the outcome to the run record.
+    session.observe(request, await performHandshake(session, request, target), fromMs);
   } finally {
     releaseSlot();
   }
 }
 
-async function shakeHands(session: Session, request: TlsRequest, target: string): Promise<Outcome> {
-  const substitute = interrupted(session) ?? session.health.knownFailureOf(target);
-  if (substitute !== undefined) return substitute;
+async function performHandshake(session: Session, request: TlsRequest, target: string): Promise<Outcome> {
+  const outcomeWithoutSending = interrupted(session) ?? session.health.knownFailureOf(target);
+  if (outcomeWithoutSending !== undefined) return outcomeWithoutSending;
   const outcome = await safeOutcome(() => session.tls.send(request, session.signal));
-  // Only failures count: a target may complete the handshake and still never respond.
+  // A completed handshake is not recorded as a sign of health, because the target may still never respond to a request.
   if (outcome.kind === 'unanswered') session.health.recordReachability(target, outcome);
   return outcome;
 }

@@ -6,10 +6,12 @@ import { replaceRedacted } from '../../model/redacted.js';
 import type { Redactor } from '../../record/redact.js';
 
 /*
- * A spec sees only redacted responses, so a captured secret is a marker there. The runner puts the value back when it sends a request,
- * and the record keeps the marker.
+ * A step of a user-written test can capture a secret from a response, such as a new token, and use it in a later step. Tests see only
+ * redacted responses, so they hold a marker such as `[redacted:1a2b]` instead. The real value is put back just before a request is sent,
+ * and the run record keeps the marker.
  */
 
+/** Matches a marker that was URL-encoded as part of a path. */
 const ENCODED_MARKER = /%5Bredacted%3A\w{1,16}%5D/g;
 
 function restoreJson(value: unknown, redactor: Redactor): unknown {
@@ -18,7 +20,7 @@ function restoreJson(value: unknown, redactor: Redactor): unknown {
   return isPlainObject(value) ? mapValues(value, (item) => restoreJson(item, redactor)) : value;
 }
 
-/** Returns the request as it goes over the wire. The result must not be recorded. */
+/** Returns the request with the real values in place of the markers. The result must not be recorded. */
 export function withSecretsInRequest(request: HttpRequest, redactor: Redactor): HttpRequest {
   if (request.step === undefined) return request;
   const { path, headers, body, form, rawBody } = request;
@@ -41,7 +43,7 @@ export function withSecretsInStatement(request: SqlRequest, redactor: Redactor):
   return { ...request, params: request.params.map((value) => (typeof value === 'string' ? redactor.restore(value) : value)) };
 }
 
-/** The redactor leaves short secrets in running text, so they are removed from the response that they came in. */
+/** Replaces a secret with its marker in the response that it came from. The general redactor would skip a short secret. */
 function withoutValue(response: Response, value: string, marker: string): Response {
   const hide = (text: string): string => (text === value ? marker : text);
   if (response.kind === 'sql')
@@ -55,6 +57,7 @@ function withoutValue(response: Response, value: string, marker: string): Respon
   return { ...response, headers: mapValues(response.headers, hide), body };
 }
 
+/** Returns all numbers and non-empty strings in a JSON value, as text. */
 const scalarsIn = (value: unknown): readonly string[] => {
   if (typeof value === 'string' || typeof value === 'number') return value === '' ? [] : [String(value)];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(scalarsIn) : [];

@@ -15,7 +15,10 @@ function reduced(observation: Observation, path: string): Observation {
   return { ...observation, outcome: { kind: 'answered', answer: { ...response, body: JSON.stringify(listing.data) } } };
 }
 
-/** Keeps fields that no check reads out of the run record, because configuration listings may hold secrets under any name. */
+/**
+ * Reduces configuration listings, such as a node's list of providers, to the fields that checks read before they go into the run record.
+ * The other fields may hold secrets under any name. A listing is kept whole if a user-defined ("own") check or the cluster file reads it.
+ */
 export class ListingReducer {
   readonly #isDeclared: (path: string) => boolean;
   readonly #hasOwnChecks: boolean;
@@ -34,10 +37,13 @@ export class ListingReducer {
    * all of it. {@link ListingReducer.takeDeferred} then returns it at the end of the run.
    */
   forRecord(observation: Observation): Observation | undefined {
-    const { question } = observation;
-    if (question.kind !== 'http' || question.method !== 'GET' || question.step !== undefined) return observation;
-    const path = withoutQuery(question.path);
-    if (configListingAt(path) === undefined || this.#isDeclared(question.path) || this.#isReadByOwnCheck(path)) return observation;
+    const { question: request } = observation;
+    if (request.kind !== 'http' || request.method !== 'GET') return observation;
+    const isStepOfUserSpec = request.step !== undefined;
+    if (isStepOfUserSpec) return observation;
+    const path = withoutQuery(request.path);
+    if (configListingAt(path) === undefined) return observation;
+    if (this.#isDeclared(request.path) || this.#isReadByOwnCheck(path)) return observation;
     if (!this.#hasOwnChecks) return reduced(observation, path);
     this.#deferred.push({ observation, path });
     return undefined;
@@ -49,7 +55,7 @@ export class ListingReducer {
       .map(({ observation, path }) => (this.#isReadByOwnCheck(path) ? observation : reduced(observation, path)));
   }
 
-  /** Runs a test case of a user-defined check, and notes which paths it requests. */
+  /** Wraps a test case of a user-defined check, a generator that yields its requests, and notes which paths it requests. */
   *watchOwnCheck<T>(work: Judging<T>): Judging<T> {
     let step = work.next();
     while (step.done !== true) {
@@ -63,6 +69,7 @@ export class ListingReducer {
     // A check that waits for no probe (`afterAll`) is given the responses of all checks.
     if (requests.length === 0) this.#mayOwnChecksReadAll = true;
     for (const request of requests) {
+      // A bracket contains HTTP requests (`stimuli`). A convergence is a longer sequence, and is assumed to read any listing.
       if (request.kind === 'http') this.#pathsOfOwnChecks.add(withoutQuery(request.path));
       else if (request.kind === 'bracket') for (const { path } of request.stimuli) this.#pathsOfOwnChecks.add(withoutQuery(path));
       else if (request.kind === 'convergence') this.#mayOwnChecksReadAll = true;

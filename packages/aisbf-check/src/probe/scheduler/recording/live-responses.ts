@@ -1,14 +1,15 @@
 import type { Responses } from '../../../checks/core/judging.js';
 import type { Observation } from '../../../model/observation.js';
 
-/** Holds the observations of a running run by probe key. If a probe was sent twice, the later observation wins. */
+/** Holds the observations (each a probe with its outcome) of a run in progress, by probe key. If a probe was sent twice, the later one wins. */
 export class LiveResponses implements Responses {
   readonly #byKey = new Map<string, Observation>();
   #resolveNext: (() => void) | undefined;
   #next: Promise<void> | undefined;
 
   add(observation: Observation): void {
-    this.#byKey.set(observation.question.key, observation);
+    const { question: probe } = observation;
+    this.#byKey.set(probe.key, observation);
     this.#resolveNext?.();
     this.#resolveNext = undefined;
     this.#next = undefined;
@@ -34,7 +35,7 @@ export class LiveResponses implements Responses {
     return this.#byKey.values();
   }
 
-  /** Returns a new view of the observations. Checks cache work per view, so it is valid only until the next observation is added. */
+  /** Returns a new object that reads these observations. Checks cache results by that object, so get a new one after each `add`. */
   currentView(): Responses {
     return { get: (key) => this.get(key), all: () => this.all() };
   }

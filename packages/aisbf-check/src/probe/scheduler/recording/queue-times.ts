@@ -5,8 +5,11 @@ import type { ProbeRequest } from '../../../model/probe-request.js';
 const MIN_RECORDED_WAIT_MS = 10;
 
 interface Waiting {
+  /** When a test case first wanted the probe. */
   readonly wantedMs: number;
+  /** How long the scheduler held the probe back until its phase of the run began. */
   phaseMs: number;
+  /** How long the probe waited for locks. */
   lockMs: number;
 }
 
@@ -45,6 +48,7 @@ export class QueueTimes {
     this.#waiting.delete(request.key);
     const { wantedMs, phaseMs, lockMs } = waiting;
     const pauseMs = 'pauseMs' in request ? (request.pauseMs ?? 0) : 0;
+    // Apart from the probe's deliberate pause, the remaining time was spent waiting for concurrency and rate limits.
     const limitMs = Math.max(0, sentMs - wantedMs - phaseMs - lockMs - pauseMs);
     return phaseMs + lockMs + limitMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs, limitMs };
   }

@@ -14,12 +14,13 @@ export const waitedWithin = (slices: readonly Slice[], fromMs: number, toMs: num
     return overlap <= 0 ? sum : sum + ((slice.waitedMs ?? 0) * overlap) / (slice.toMs - slice.fromMs);
   }, 0);
 
+/** The run is measured in consecutive periods of this length, called slices. */
 const SLICE_MS = 500;
 /** The histogram measures the time between ticks of its timer, so even an idle process shows this delay. */
 const RESOLUTION_MS = 10;
 
-const inMs = (nanoseconds: number): number => Math.max(0, Math.round(nanoseconds / 1e6) - RESOLUTION_MS);
-const share = (part: number, whole: number): number => (whole <= 0 ? 0 : Math.round((100 * part) / whole) / 100);
+const toDelayMs = (nanoseconds: number): number => Math.max(0, Math.round(nanoseconds / 1e6) - RESOLUTION_MS);
+const roundedShare = (part: number, whole: number): number => (whole <= 0 ? 0 : Math.round((100 * part) / whole) / 100);
 
 /** Measures event loop delay and CPU starvation during a run, so that the tool does not blame the cluster for its own slowness. */
 export class LoadMonitor {
@@ -29,6 +30,7 @@ export class LoadMonitor {
   readonly #first = systemTimes();
   readonly #usedBefore = process.cpuUsage();
   readonly #startedMs: number;
+  /** The CPU counters and the time at the end of the last closed slice. */
   #last = this.#first;
   #lastMs: number;
   #localFailures = 0;
@@ -52,13 +54,13 @@ export class LoadMonitor {
   record(outcome: Outcome, attempt: number): void {
     this.#localFailures += attempt - 1;
     if (outcome.kind !== 'unanswered') return;
+    // The error class `observer` means that this machine failed.
     if (outcome.class === 'observer') this.#localFailures++;
     if (isLostConnection(outcome.class)) this.#lostConnections++;
   }
 
   /**
-   * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. Other processes on this machine, such as
-   * the nodes of a lab, waited as well.
+   * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. That time is not the cluster's fault.
    */
   unstarvedMsSince(fromMs: number): number {
     const { slice } = this.#current();
@@ -74,7 +76,7 @@ export class LoadMonitor {
   #current(): { readonly times: SystemTimes; readonly slice: Slice } {
     const [times, toMs] = [systemTimes(), this.now()];
     const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#last.waitedMs ?? 0);
-    return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: inMs(this.#sliceDelay.max), waitedMs } };
+    return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: toDelayMs(this.#sliceDelay.max), waitedMs } };
   }
 
   #closeSlice(): void {
@@ -112,22 +114,22 @@ export class LoadMonitor {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#usedBefore);
     const { waitedMs, ticks } = this.#last;
-    const [firstWaited, firstTicks] = [this.#first.waitedMs, this.#first.ticks];
+    const { waitedMs: firstWaited, ticks: firstTicks } = this.#first;
+    const hasLoad = load !== undefined && load !== 0;
+    const hasWaitTimes = waitedMs !== undefined && firstWaited !== undefined;
+    const hasTicks = ticks !== undefined && firstTicks !== undefined;
     return {
       loopDelayMs: {
-        p50: inMs(this.#totalDelay.percentile(50)),
-        p99: inMs(this.#totalDelay.percentile(99)),
-        max: inMs(this.#totalDelay.max),
+        p50: toDelayMs(this.#totalDelay.percentile(50)),
+        p99: toDelayMs(this.#totalDelay.percentile(99)),
+        max: toDelayMs(this.#totalDelay.max),
       },
       cores: availableParallelism(),
       cpuMs: Math.round((user + system) / 1000),
-      ...(load === undefined || load === 0 ? {} : { load: Math.round(load * 10) / 10 }),
-      ...(waitedMs === undefined || firstWaited === undefined
-        ? {}
-        : { waitingShare: share(waitedMs - firstWaited, this.#lastMs - this.#startedMs) }),
-      ...(ticks === undefined || firstTicks === undefined
-        ? {}
-        : { stolenShare: share(ticks.stolen - firstTicks.stolen, ticks.all - firstTicks.all) }),
+      ...(hasLoad ? { load: Math.round(load * 10) / 10 } : {}),
+      ...(hasWaitTimes ? { waitingShare: roundedShare(waitedMs - firstWaited, this.#lastMs - this.#startedMs) } : {}),
+      // Stolen ticks are CPU time that the hypervisor gave to other virtual machines.
+      ...(hasTicks ? { stolenShare: roundedShare(ticks.stolen - firstTicks.stolen, ticks.all - firstTicks.all) } : {}),
       ownFailures: this.#localFailures,
       lostConnections: this.#lostConnections,
       starved: starvedSpans(this.#slices),

@@ -16,7 +16,7 @@ export const STARVED_WAITING_SHARE = 0.8;
 const isStarved = ({ fromMs, toMs, delayMs, waitedMs = 0 }: Slice): boolean =>
   delayMs >= STARVED_LOOP_DELAY_MS || waitedMs >= STARVED_WAITING_SHARE * (toMs - fromMs);
 
-/** Returns the periods in which this process was starved of CPU. Adjacent slices are merged. */
+/** Returns the periods in which this process was starved of CPU, each as `[fromMs, toMs]`. Adjacent slices are merged. */
 export function starvedSpans(slices: readonly Slice[]): readonly (readonly [number, number])[] {
   const spans: (readonly [number, number])[] = [];
   for (const { fromMs, toMs } of slices.filter(isStarved)) {

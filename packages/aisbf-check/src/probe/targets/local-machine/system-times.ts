@@ -8,6 +8,7 @@ export interface SystemTimes {
   readonly ticks?: { readonly all: number; readonly stolen: number };
 }
 
+/** Returns the numbers in the first line of a file, or none if the file cannot be read. */
 function numbersIn(path: string): readonly number[] {
   try {
     const [first = ''] = readFileSync(path, 'utf8').split('\n');
@@ -25,11 +26,11 @@ const COLUMNS = 8;
 
 /** Reads the counters from Linux's /proc. On other systems the result is empty. */
 export function systemTimes(): SystemTimes {
-  const [, waited] = numbersIn('/proc/self/schedstat');
+  const [, waitedNs] = numbersIn('/proc/self/schedstat');
   const columns = numbersIn('/proc/stat').slice(0, COLUMNS);
   const all = columns.reduce((sum, value) => sum + value, 0);
   return {
-    ...(waited === undefined ? {} : { waitedMs: waited / 1e6 }),
+    ...(waitedNs === undefined ? {} : { waitedMs: waitedNs / 1e6 }),
     ...(columns.length < COLUMNS ? {} : { ticks: { all, stolen: columns[COLUMNS - 1] ?? 0 } }),
   };
 }

@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { BODY_CAP } from '../../../record/body-cap.js';
 import { ItemReducer } from './item-reducer.js';
 
-/** A listing that is reduced while it arrives may be this many times longer than the memory limit. */
+/** A reduced listing takes little memory, so its original may be this many times longer than `maxHeldBytes`. */
 const MAX_LISTING_FACTOR = 8;
 
 /** The size and SHA-256 of a body that was reduced. They still show whether two bodies were equal. */
@@ -11,10 +11,14 @@ export interface BodyDigest {
   readonly sha256: string;
 }
 
-/** Collects a response body up to a size limit. A long JSON listing is reduced to the wanted fields while it arrives. */
+/**
+ * Collects a response body up to a size limit. A listing is a JSON body with an array of objects, such as a list of models. If it exceeds
+ * `BODY_CAP`, the size that a run record stores, each object is reduced to the wanted fields while the body arrives.
+ */
 export class BodyReader {
   #chunks: Buffer[] = [];
   #bytes = 0;
+  /** Set once reducing has begun. The chunks then go here and not into `#chunks`. */
   #listing: { readonly hash: Hash; readonly items: ItemReducer } | undefined;
 
   /**
@@ -48,7 +52,7 @@ export class BodyReader {
     return Buffer.concat(this.#chunks);
   }
 
-  /** Returns the reduced listing and the digest of the original, or undefined if the body was not reduced. */
+  /** Returns the reduced listing and the digest of the `whole` original, or undefined if the body was not reduced. */
   reduced(): { readonly text: string; readonly whole: BodyDigest } | undefined {
     if (this.#listing === undefined) return undefined;
     const { hash, items } = this.#listing;

@@ -34,6 +34,7 @@ const isParserError = (thrown: unknown): boolean =>
   thrown instanceof errors.HTTPParserError || (thrown instanceof errors.SocketError && thrown.message === 'bad response');
 
 function classOfCode(code: string): ErrorClass | undefined {
+  // The class `observer` means that this machine failed.
   if (OUT_OF_RESOURCES.has(code)) return 'observer';
   // Temporary DNS failures have been retried by now, so this name cannot be resolved.
   if (code === TEMPORARY_DNS_FAILURE) return 'dns';
@@ -41,10 +42,10 @@ function classOfCode(code: string): ErrorClass | undefined {
   return code.startsWith('HPE_') ? 'protocol' : CLASS_OF_CODE[code];
 }
 
-/** The part of an outcome that follows from the error alone. */
+/** The fields of a failed request's outcome that can be derived from the thrown error. */
 type Unanswered = Omit<Extract<Outcome, { kind: 'unanswered' }>, 'kind' | 'setting'>;
 
-/** Classifies an error thrown by undici. An unknown error is blamed on this machine (class `observer`), never on the target. */
+/** Classifies an error thrown by undici. An unknown error gets the class `observer`, which blames this machine and not the target. */
 export function classifyHttpError(thrown: unknown): Unanswered {
   const message = describeThrown(thrown);
   if (thrown instanceof ProxyError) return { class: 'proxy', message: thrown.message, proxy: { url: thrown.url, trouble: thrown.trouble } };
@@ -54,5 +55,6 @@ export function classifyHttpError(thrown: unknown): Unanswered {
   const classes = codesOf(thrown)
     .map(classOfCode)
     .filter((known) => known !== undefined);
-  return { class: classes.find((known) => known !== 'closed') ?? classes[0] ?? 'observer', message };
+  const specificClass = classes.find((known) => known !== 'closed');
+  return { class: specificClass ?? classes[0] ?? 'observer', message };
 }

@@ -24,24 +24,26 @@ export function throughTunnel(
 }
 
 /**
- * If a certificate has the wrong name, undici fails only the first requests that wait for the connection and forgets the others (7.30,
- * `connect` in lib/dispatcher/client.js). It recognises that error by its code, so this wrapper moves the code into the cause.
+ * Works around a defect of undici 7.30 (`connect` in lib/dispatcher/client.js). If a certificate has the wrong name, undici fails only the
+ * first of the waiting requests and forgets the others. Wrapping the error hides its code from undici, which then fails all of them.
  */
-const failingAllRequests =
-  (connector: buildConnector.connector): buildConnector.connector =>
-  (options, callback) =>
+function failingAllRequests(connector: buildConnector.connector): buildConnector.connector {
+  return (options, callback) =>
     connector(options, (...[error, socket]) => {
-      if (error === null) callback(null, socket);
-      else callback(codesOf(error)[0] === WRONG_NAME_CODE ? new Error(error.message, { cause: error }) : error, null);
+      if (error === null) return callback(null, socket);
+      const isWrongName = codesOf(error)[0] === WRONG_NAME_CODE;
+      return callback(isWrongName ? new Error(error.message, { cause: error }) : error, null);
     });
+}
 
 /** Returns the undici connector for a target, direct or through its proxy. @throws if a file of its TLS settings cannot be read */
 export async function connectorTo(target: HttpTarget, limits: Limits, lookup: LookupFunction): Promise<buildConnector.connector> {
   const { route, tls } = target;
+  // A forwarding proxy receives the requests itself. Any other proxy only opens a tunnel to the target.
   if (route?.kind === 'forward') return proxyConnector(route.proxy, target.origin, { limits, lookup });
   const direct = buildConnector({ timeout: limits.connectTimeoutMs, lookup, ...(tls ? await tlsOptions(tls) : {}) });
   const connector = failingAllRequests(route === undefined ? direct : throughTunnel(route.proxy, target.url, { limits, lookup }, direct));
   const serverName = tls?.serverName;
-  // The declared name wins over the one that undici takes from the Host header.
+  // A server name from the cluster file wins over the name that undici takes from the Host header.
   return serverName === undefined ? connector : (options, callback) => connector({ ...options, servername: serverName }, callback);
 }

@@ -15,7 +15,7 @@ export class CookieJars {
 
   /** Stores the cookies that a response set. An empty value deletes the cookie. */
   keep(jar: string, setCookie: string | readonly string[] | undefined): void {
-    const lines = setCookie === undefined ? [] : typeof setCookie === 'string' ? [setCookie] : setCookie;
+    const lines = typeof setCookie === 'string' ? [setCookie] : (setCookie ?? []);
     const cookies = this.#jars.get(jar) ?? new Map<string, Secret>();
     for (const line of lines) {
       const [, name, value = ''] = /^\s*([^=;\s]+)=([^;]*)/.exec(line) ?? [];

@@ -7,17 +7,18 @@ export interface Endable {
 }
 
 /**
- * Aborts requests when their time is up or when `outer` aborts. All requests share one listener. The listeners of a signal form a linked
- * list, so one that reached V8's old generation would keep all later ones alive, with their requests and responses.
+ * Aborts requests when their time is up, or when the run's signal (`outer`) aborts. All requests share one abort listener to save memory:
+ * listeners form a linked list, so one long-lived listener would keep later requests and responses from being garbage-collected.
  */
 export class Deadlines {
   /**
-   * This is an array with reused slots and not a Set. A long-lived Set keeps deleted entries in a chain of abandoned hash tables, and one
-   * table in the old generation would keep all of them alive.
+   * The requests that an interruption must abort. This is an array with reused slots, because V8 can keep the deleted entries of a
+   * long-lived Set in memory until a full garbage collection.
    */
   readonly #inFlight: (Endable | undefined)[] = [];
   readonly #freeSlots: number[] = [];
 
+  /** @param wasStarvedFor tells whether this process was starved of CPU, which doubles a request's time */
   constructor(
     readonly outer: AbortSignal,
     readonly wasStarvedFor: WasStarvedFor = () => false,
@@ -32,14 +33,17 @@ export class Deadlines {
   }
 
   /**
+   * Starts the deadline of one request, which is aborted after `ms`.
+   *
    * @param isUninterruptible true for clean-up requests, which an interruption must not abort
+   * @param extension may grant more time when the deadline is reached
    * @returns a function that cancels the deadline
    */
-  start(endable: Endable, ms: number, isUninterruptible = false, extension?: Extension): () => void {
-    if (this.outer.aborted && !isUninterruptible) endable.end(new RequestAborted('interrupted'));
-    const cancelTimer = startExtendableTimer(ms, this.wasStarvedFor, () => endable.end(new RequestAborted('deadline')), extension);
+  start(request: Endable, ms: number, isUninterruptible = false, extension?: Extension): () => void {
+    if (this.outer.aborted && !isUninterruptible) request.end(new RequestAborted('interrupted'));
+    const cancelTimer = startExtendableTimer(ms, this.wasStarvedFor, () => request.end(new RequestAborted('deadline')), extension);
     const slot = isUninterruptible ? undefined : (this.#freeSlots.pop() ?? this.#inFlight.length);
-    if (slot !== undefined) this.#inFlight[slot] = endable;
+    if (slot !== undefined) this.#inFlight[slot] = request;
     return () => {
       cancelTimer();
       if (slot === undefined) return;

@@ -11,7 +11,7 @@ const MAX_HEADER_BYTES = 64 * 1024;
 /** This is shorter than the keep-alive time of common servers, so this side closes an idle connection first. */
 const KEEP_ALIVE_MS = 2_000;
 
-/** Keeps one undici connection pool per target. It uses the declared proxy only, and does not read proxy variables itself. */
+/** Keeps one undici connection pool per target. It uses only the proxy in the target's settings, and ignores variables such as HTTP_PROXY. */
 export class Dispatchers {
   readonly #pools = new Map<string, Promise<Dispatcher>>();
   readonly #retired = new Set<Promise<Dispatcher>>();
@@ -30,8 +30,8 @@ export class Dispatchers {
   }
 
   /**
-   * Makes later requests to a target use new connections; requests in flight continue. After an unhandled error, released nodes close the
-   * connection without announcing it. The next request on it would wrongly show a node that drops connections.
+   * Makes later requests to a target use new connections; requests in flight continue. After an unhandled error, an AISBF node closes the
+   * connection without announcing it. Reusing that connection would make the node look as if it dropped connections.
    */
   retire(target: HttpTarget): void {
     const key = keyOf(target);
@@ -70,4 +70,5 @@ export class Dispatchers {
   }
 }
 
+/** Returns the key of a target's pool. `oncePer` caches it for each target object. */
 const keyOf = oncePer((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));

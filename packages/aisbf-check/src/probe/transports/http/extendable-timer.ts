@@ -1,13 +1,13 @@
 /** Returns true if this process was starved of CPU during the last `lastMs` milliseconds. */
 export type WasStarvedFor = (lastMs: number) => boolean;
 
-/** Returns how many more milliseconds a request gets when a limit of `limitMs` has passed; 0 ends it. */
+/** Called when a time limit of `limitMs` has passed. Returns how many more milliseconds to wait, or 0 to wait no longer. */
 export type Extension = (limitMs: number) => number;
 
 /**
  * Calls `work` after `ms`, or after twice as long if this process was starved of CPU meanwhile.
  *
- * @param extension may postpone it further
+ * @param extension is asked each time the timer expires, and may postpone `work` further
  * @returns a function that cancels the timer
  */
 export function startExtendableTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {

@@ -28,13 +28,15 @@ const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
  * hash the client's network use the first 3 octets (nginx's `ip_hash`), so those are pseudo-random.
  */
 export function sourceAddress({ url, route }: HttpTarget, nth: number | undefined): string | undefined {
-  if (nth === undefined || route !== undefined || !HAS_ALL_OF_LOOPBACK || !/^127(\.\d+){3}$/.test(url.hostname)) return undefined;
+  const isDirectLoopback = route === undefined && /^127(\.\d+){3}$/.test(url.hostname);
+  if (nth === undefined || !HAS_ALL_OF_LOOPBACK || !isDirectLoopback) return undefined;
   const [second = 0, third = 0] = hash('sha256', `client ${nth}`, 'buffer');
   return `127.${second}.${third}.${1 + (nth % 250)}`;
 }
 
 const MAX_UPSTREAM_NAME_LENGTH = 200;
 
+/** Returns the names by which a balancer may refer to a node. */
 function namesOf(node: ClusterNode): readonly string[] {
   const { host, hostname, port, protocol } = new URL(node.url);
   const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
@@ -43,7 +45,8 @@ function namesOf(node: ClusterNode): readonly string[] {
 
 /** Reads from the balancer's header which node responded. After a failover nginx lists every node that it tried, and the last one responded. */
 function servedBy(headers: Readonly<Record<string, string>>, cluster: Cluster): Pick<HttpResponse, 'servedBy'> {
-  const raw = headers[cluster.entry?.upstreamHeader?.toLowerCase() ?? '']?.trim().slice(0, MAX_UPSTREAM_NAME_LENGTH);
+  const headerName = cluster.entry?.upstreamHeader?.toLowerCase() ?? '';
+  const raw = headers[headerName]?.trim().slice(0, MAX_UPSTREAM_NAME_LENGTH);
   if (!raw) return {};
   const last = raw.split(',').at(-1)?.trim() ?? raw;
   const node = cluster.nodes.find((candidate) => namesOf(candidate).some((name) => name === raw || name === last));
@@ -81,6 +84,7 @@ export interface HttpSendOptions {
   readonly timeouts?: Timeouts;
   /** A shorter wait for the headers, for a target that has timed out before. */
   readonly headersTimeoutMs?: number | undefined;
+  /** May grant more time when a time-out is reached. */
   readonly extension?: Extension | undefined;
   /** Replaces our User-Agent. Ours then goes into `x-aisbf-check`, so that logs can still distinguish probes from applications. */
   readonly userAgent?: string | undefined;
@@ -95,7 +99,7 @@ export class HttpProbe {
 
   /**
    * @param signal aborts the requests in flight
-   * @param readWhole returns true for paths whose listings must not be reduced to {@link LISTED_FIELDS}
+   * @param readWhole returns true for paths whose responses must be kept whole; other long JSON lists keep only {@link LISTED_FIELDS}
    * @param wasStarvedFor returns true if this process was starved of CPU, which doubles every time-out
    */
   constructor(
@@ -114,12 +118,12 @@ export class HttpProbe {
   /**
    * Sends a request once. The response is not yet redacted or truncated.
    *
-   * @throws {NeedMissing}
+   * @throws {NeedMissing} if the cluster file lacks something that the request needs, such as its target
    */
   async send(recorded: HttpRequest, traceparent: string, sendOptions: HttpSendOptions = {}): Promise<HttpAttempt> {
     const request = withSecretsInRequest(recorded, this.tokens.redactor);
     const {
-      isUninterruptible: anyway = false,
+      isUninterruptible = false,
       timeouts = plainTimeouts(this.cluster.limits),
       headersTimeoutMs,
       extension,
@@ -137,15 +141,17 @@ export class HttpProbe {
       this.#fieldsOf(request),
     );
     try {
+      // A `fresh` request gets a connection of its own.
       const dispatcher = await (request.fresh
         ? this.#dispatchers.single(target, sourceAddress(target, request.fromAddress))
         : this.#dispatchers.pool(target));
-      const clear = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, anyway, extension);
+      const cancelDeadline = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, isUninterruptible, extension);
       try {
         const options = this.#request(request, target, headers, timeouts.bodyTimeoutMs.ms);
-        return { outcome: this.#outcomeOf(request, target, await transfer.send(dispatcher, options, headersWithinMs, extension)) };
+        const received = await transfer.send(dispatcher, options, headersWithinMs, extension);
+        return { outcome: this.#outcomeOf(request, target, received) };
       } finally {
-        clear();
+        cancelDeadline();
         if (request.fresh) await dispatcher.destroy();
       }
     } catch (thrown) {
@@ -185,6 +191,7 @@ export class HttpProbe {
   #onHead({ jar }: HttpRequest, target: HttpTarget, { status, headers }: Head): void {
     if (proxyErrorIn(target, { status, headers }) !== undefined) return;
     if (jar !== undefined) this.#jars.keep(jar, headers['set-cookie']);
+    // A node may close the connection after a server error, so later requests use new connections.
     if (status >= 500) this.#dispatchers.retire(target);
   }
 
@@ -202,6 +209,7 @@ export class HttpProbe {
     const isStream = headers['content-type']?.startsWith('text/event-stream') === true;
     const streamed = isStream ? { arrivalsMs } : {};
     const served = to.kind === 'balancer' ? servedBy(headers, this.cluster) : {};
+    // `whole` holds the size and hash of the original body if only some of its fields were kept.
     const whole = body.kind === 'whole' && body.whole !== undefined ? { whole: body.whole } : {};
     const undecodable = body.kind === 'whole' && body.undecodable ? { undecodable: true } : {};
     const response = { status, headers, body: body.text, truncated: false, ...whole, ...undecodable, headersMs };
@@ -247,6 +255,7 @@ const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<H
 
 function unanswered(thrown: unknown, headersSeen: boolean): Outcome {
   if (!(thrown instanceof RequestAborted)) return { kind: 'unanswered', ...classifyHttpError(thrown) };
+  // The class `observer` attributes the failure to this machine.
   if (thrown.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: thrown.message };
   return { kind: 'unanswered', class: headersSeen ? 'body-timeout' : 'headers-timeout', message: thrown.message };
 }

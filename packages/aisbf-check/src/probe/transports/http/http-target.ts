@@ -8,12 +8,14 @@ import { type ProxyRoute, routeTo } from './proxy-route.js';
 export interface HttpTarget {
   readonly url: URL;
   readonly origin: string;
+  /** The Host header to send, if it differs from the URL. */
   readonly host?: string;
   readonly tls?: Tls;
   /** The proxy to use. Without it the connection is direct. */
   readonly route?: ProxyRoute;
 }
 
+/** The settings of a target as the cluster file declares them. */
 interface Declared {
   readonly url: string;
   readonly host?: string;
@@ -29,7 +31,11 @@ function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTar
   };
 }
 
-/** Looks up a destination in the cluster file. @throws {NeedMissing} if it is not declared, or is a drained node */
+/**
+ * Looks up a destination in the cluster file, which calls the balancer `entry` and other clusters `neighbours`.
+ *
+ * @throws {NeedMissing} if the destination is not declared, or is a drained node
+ */
 export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
   if (to.kind === 'balancer') {
     if (!cluster.entry) throw new NeedMissing('no entry (balancer) is declared');
@@ -49,7 +55,7 @@ export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
 /** Matches a path that can be sent as written: it needs no encoding and has no dot segments. */
 const PLAIN_PATH = /^\/(?!\/)[\w\-~%?=&,:@+/]*$/;
 
-/** Appends a path to the target's base URL, which may have a path itself. The result can never point to another origin. */
+/** Appends a path to the target's base path, and returns the encoded path and query. The result can never point to another origin. */
 export function pathBelow(target: HttpTarget, path: string): string {
   const fullPath = `${target.url.pathname.replace(/\/$/, '')}${path.startsWith('/') ? '' : '/'}${path}`;
   if (PLAIN_PATH.test(fullPath)) return fullPath;

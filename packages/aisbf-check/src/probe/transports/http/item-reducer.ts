@@ -9,13 +9,14 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
 /**
- * Reads JSON chunk by chunk, and keeps only the wanted fields of each object in an array. All other text is unchanged. So checks can read a
- * listing of many megabytes like any other, and it is never held in memory as a whole.
+ * Reads JSON chunk by chunk, and keeps only the wanted fields of each item, which is an object directly inside an outermost array. All
+ * other text is unchanged. This way a list of many megabytes is never held in memory as a whole.
  */
 export class ItemReducer {
   readonly #fields: ReadonlySet<string>;
   readonly #decoder = new StringDecoder('utf8');
   #text = '';
+  /** The current nesting depth of objects and arrays. */
   #levels = 0;
   /** The nesting level of the outermost open array, or 0 outside arrays. */
   #listLevel = 0;
@@ -54,7 +55,9 @@ export class ItemReducer {
       const code = chunk[position++];
       if (code === QUOTE) this.#inString = true;
       else if (code === OPEN_OBJECT || code === OPEN_LIST) {
-        if (code === OPEN_OBJECT && this.#item === undefined && this.#listLevel > 0 && this.#levels === this.#listLevel) {
+        const isDirectlyInList = this.#listLevel > 0 && this.#levels === this.#listLevel;
+        const startsItem = code === OPEN_OBJECT && this.#item === undefined && isDirectlyInList;
+        if (startsItem) {
           this.#append(chunk.subarray(from, position - 1));
           this.#item = [];
           from = position - 1;
@@ -69,7 +72,8 @@ export class ItemReducer {
       } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) {
         if (code === CLOSE_LIST && this.#levels === this.#listLevel) this.#listLevel = 0;
         this.#levels--;
-        if (code === CLOSE_OBJECT && this.#item !== undefined && this.#levels === this.#listLevel) {
+        const endsItem = code === CLOSE_OBJECT && this.#item !== undefined && this.#levels === this.#listLevel;
+        if (endsItem) {
           this.#append(chunk.subarray(from, position));
           from = position;
           this.#endItem();
@@ -83,10 +87,11 @@ export class ItemReducer {
   #pastString(chunk: Buffer, from: number): number {
     const quote = chunk.indexOf(QUOTE, from);
     const end = quote === -1 ? chunk.length : quote;
-    let before = end;
-    while (before > from && chunk[before - 1] === BACKSLASH) before--;
-    const isOdd = (end - before) % 2 === 1;
-    const isEscaped = before === from && this.#isEscaped ? !isOdd : isOdd;
+    // An odd number of backslashes escapes the next character. The backslashes may have begun in the previous chunk.
+    let backslashStart = end;
+    while (backslashStart > from && chunk[backslashStart - 1] === BACKSLASH) backslashStart--;
+    const carriedOver = backslashStart === from && this.#isEscaped ? 1 : 0;
+    const isEscaped = (end - backslashStart + carriedOver) % 2 === 1;
     this.#isEscaped = quote === -1 && isEscaped;
     if (quote === -1) return end;
     this.#inString = isEscaped;

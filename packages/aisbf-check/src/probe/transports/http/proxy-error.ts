@@ -4,8 +4,10 @@ import { codesOf, describeThrown } from '../error-codes.js';
 
 /** Why a request stopped at the proxy, and what the user should do. */
 interface Refusal {
+  /** The category of the failure. */
   readonly trouble: ProxyTrouble;
   readonly why: string;
+  /** The advice, which continues the word "Please". */
   readonly please: string;
 }
 
@@ -57,6 +59,7 @@ export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknow
   );
 }
 
+/** Explains a status with which the proxy rejected a request. */
 function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   if (status === 407)
     return {

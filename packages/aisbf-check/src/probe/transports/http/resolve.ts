@@ -8,20 +8,21 @@ export interface Resolution {
   readonly name: string;
   /** The order has no meaning. The list is empty if the lookup failed. */
   readonly addresses: readonly string[];
+  /** How long the lookup took. */
   readonly ms: number;
   /** Why the lookup failed. */
   readonly problem?: string;
 }
 
-/** Resolves a host name and times the lookup. An IP address resolves to itself without one. */
+/** Resolves a host name and times the lookup. An IP address is returned as it is. */
 export async function resolveName(name: string): Promise<Resolution> {
   if (isIP(name) !== 0) return { name, addresses: [name], ms: 0 };
   const started = performance.now();
-  const ms = (): number => Math.round(performance.now() - started);
+  const elapsedMs = (): number => Math.round(performance.now() - started);
   try {
     const found = await lookup(name, { all: true });
-    return { name, addresses: [...new Set(found.map(({ address }) => address))].toSorted(), ms: ms() };
+    return { name, addresses: [...new Set(found.map(({ address }) => address))].toSorted(), ms: elapsedMs() };
   } catch (error) {
-    return { name, addresses: [], ms: ms(), problem: describeThrown(error) };
+    return { name, addresses: [], ms: elapsedMs(), problem: describeThrown(error) };
   }
 }

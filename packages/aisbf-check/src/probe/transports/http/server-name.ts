@@ -7,7 +7,7 @@ const withoutBrackets = (hostname: string): string => hostname.replace(/^\[(.*)\
 const hostOf = ({ url, host }: HttpTarget): string =>
   withoutBrackets(host === undefined ? url.hostname : new URL(`https://${host}`).hostname);
 
-/** Returns the name that the target's certificate must have: the declared one, else that of the Host header, else that of the URL. */
+/** Returns the name that the target's TLS certificate must have. The `serverName` setting wins, then the Host header, then the URL. */
 export const serverNameOf = (target: HttpTarget): string => target.tls?.serverName ?? hostOf(target);
 
 /** Returns the name to send as SNI. An IP address must not be sent (RFC 6066, section 3). */

@@ -25,17 +25,17 @@ export class TlsProbe {
 
   /** @throws {NeedMissing} if the cluster file does not declare the target */
   async send(request: TlsRequest, signal: AbortSignal): Promise<Outcome> {
-    const outcome = await this.#handshake(request, false, signal);
-    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'tls' || outcome.answer.untrusted !== UNNAMED_CERTIFICATE_ERROR)
-      return outcome;
-    // Node gives OpenSSL's message only when it rejects the certificate.
-    const strict = await this.#handshake(request, true, signal);
+    const outcome = await this.#handshake(request, { rejectUnauthorized: false }, signal);
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'tls') return outcome;
+    if (outcome.answer.untrusted !== UNNAMED_CERTIFICATE_ERROR) return outcome;
+    // The error code does not say what is wrong. Node gives OpenSSL's message only when it rejects the certificate, so try again strictly.
+    const strict = await this.#handshake(request, { rejectUnauthorized: true }, signal);
     return strict.kind === 'unanswered' && strict.class === 'tls'
       ? { ...outcome, answer: { ...outcome.answer, untrusted: strict.message } }
       : outcome;
   }
 
-  async #handshake(request: TlsRequest, rejectUnauthorized: boolean, signal: AbortSignal): Promise<Outcome> {
+  async #handshake(request: TlsRequest, { rejectUnauthorized }: { rejectUnauthorized: boolean }, signal: AbortSignal): Promise<Outcome> {
     const target = httpTargetOf(request.to, this.cluster);
     const serverName = serverNameOf(target);
     try {
@@ -47,8 +47,8 @@ export class TlsProbe {
         ...(tunnel === undefined ? this.#address(target.url) : { socket: tunnel }),
         ...omitUndefined({ servername: sniName }),
         ALPNProtocols: ['http/1.1'],
-        // The name is checked separately, because an untrusted chain would hide a wrong name.
         rejectUnauthorized,
+        // `responseOf` checks the name separately, because an untrusted chain would hide a wrong name.
         checkServerIdentity: () => undefined,
         ...files,
       });
@@ -102,6 +102,7 @@ const abortReasonOf = (thrown: unknown): RequestAborted | undefined => {
 function unanswered(thrown: unknown): Outcome {
   const ended = abortReasonOf(thrown);
   if (ended === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
+  // The class `observer` attributes the failure to this machine.
   if (ended.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: ended.message };
   return { kind: 'unanswered', class: 'connect-timeout', message: 'the handshake timed out' };
 }

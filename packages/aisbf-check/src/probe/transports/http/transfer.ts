@@ -6,7 +6,7 @@ import type { RequestAborted } from './deadline.js';
 import { decodeBody } from './decode-body.js';
 import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
 
-/** This many arrival times are enough to find gaps in a stream of any length. */
+/** At most this many arrival times are recorded for one body. That is enough to find gaps in a stream. */
 const MAX_ARRIVALS = 256;
 
 /** Records when the chunks of a body arrived. Beyond the limit it overwrites the last entry, so the first and the last chunk are kept. */
@@ -19,7 +19,7 @@ class Arrivals {
     this.#timesMs.push(Math.round(sinceMs));
   }
 
-  get moments(): readonly number[] {
+  get timesMs(): readonly number[] {
     return this.#timesMs;
   }
 }
@@ -31,14 +31,17 @@ export interface Head {
   readonly headersMs: number;
 }
 
+type ReceivedBody =
+  /** The body arrived completely. If `text` holds only some fields of a long JSON list, `whole` has the size and hash of the original. */
+  | { readonly kind: 'whole'; readonly text: string; readonly whole?: BodyDigest; readonly undecodable?: true }
+  /** The body ended before its announced length. */
+  | { readonly kind: 'broken-off'; readonly text: string }
+  /** Reading stopped after `bytes`. `packed` means that the body exceeded the limit only when it was decompressed. */
+  | { readonly kind: 'too-large'; readonly bytes: number; readonly packed?: true };
+
 /** A response before redaction. */
 export interface Received extends Head {
-  readonly body: /** The field `whole` is set if the body is a long listing that was reduced. */
-    | { readonly kind: 'whole'; readonly text: string; readonly whole?: BodyDigest; readonly undecodable?: true }
-    /** The body ended before its announced length. */
-    | { readonly kind: 'broken-off'; readonly text: string }
-    /** Reading stopped after `bytes`. `packed` means that the body exceeded the limit only when decoded. */
-    | { readonly kind: 'too-large'; readonly bytes: number; readonly packed?: true };
+  readonly body: ReceivedBody;
   /** When the chunks of the body arrived, in milliseconds since the request was sent. */
   readonly arrivalsMs: readonly number[];
 }
@@ -48,7 +51,7 @@ const isPlainJson = ({ 'content-type': type, 'content-encoding': encoding }: Hea
   typeof type === 'string' && /[/+]json\b/i.test(type) && (encoding === undefined || encoding === 'identity');
 
 /** With these errors the server ended the body early. */
-const BREAKS_OFF = new Set(['reset', 'closed', 'protocol']);
+const EARLY_END_ERRORS = new Set(['reset', 'closed', 'protocol']);
 
 /**
  * Handles one request and its response as an undici dispatch handler, and reads the body up to `maxBytes`. A truncated body still counts as
@@ -69,7 +72,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
 
   /**
    * @param onHead called when status and headers have arrived
-   * @param fields the fields to keep of each item, if the response is a listing
+   * @param fields the fields to keep of each item, if the response is a long JSON list
    */
   constructor(
     readonly maxBytes: number,
@@ -141,9 +144,13 @@ export class Transfer implements Dispatcher.DispatchHandler {
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     this.#stopWaiting();
-    if (this.#head !== undefined && BREAKS_OFF.has(classifyHttpError(error).class))
-      this.#settle({ kind: 'broken-off', text: this.#body.reduced()?.text ?? this.#decoded()?.text ?? '' });
-    else this.#reject(error);
+    const hasEndedEarly = this.#head !== undefined && EARLY_END_ERRORS.has(classifyHttpError(error).class);
+    if (hasEndedEarly) {
+      const partialBody = this.#body.reduced() ?? this.#decoded();
+      this.#settle({ kind: 'broken-off', text: partialBody?.text ?? '' });
+    } else {
+      this.#reject(error);
+    }
   }
 
   /** Returns undefined if the decoded body is too long. */
@@ -155,6 +162,6 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #settle(body: Received['body']): void {
     const head = this.#head;
     if (head === undefined) this.#reject(new Error('the response has no status'));
-    else this.#resolve({ status: head.status, headers: head.headers, headersMs: head.headersMs, body, arrivalsMs: this.#arrivals.moments });
+    else this.#resolve({ status: head.status, headers: head.headers, headersMs: head.headersMs, body, arrivalsMs: this.#arrivals.timesMs });
   }
 }

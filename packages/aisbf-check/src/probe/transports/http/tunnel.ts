@@ -22,8 +22,9 @@ export function proxyConnector(
   { limits, lookup }: Pick<TunnelOptions, 'limits' | 'lookup'>,
 ): buildConnector.connector {
   const connector = buildConnector({ timeout: limits.connectTimeoutMs, lookup });
-  // The certificate of an https proxy is for its own name, not for that in the Host header.
-  const servername = sentServerName(new URL(proxy.url).hostname.replace(/^\[(.*)\]$/, '$1')) ?? '';
+  // An https proxy has a certificate for its own name, not for the name in the Host header. An IP address is sent as no name at all.
+  const proxyHost = new URL(proxy.url).hostname.replace(/^\[(.*)\]$/, '$1');
+  const servername = sentServerName(proxyHost) ?? '';
   return (options, callback) =>
     connector({ ...options, servername }, (...args) => {
       const [error, socket] = args;

@@ -1,13 +1,15 @@
 import type { BracketRequest } from '../../../model/probe-request.js';
 
 /**
- * Groups brackets that share a stimulus. A bracket reads a store before and after some requests, its stimuli. A shared stimulus is sent
- * once, between the reads of the whole group: a second copy might be served from a cache and leave no trace in the store.
+ * A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, which are called its stimuli.
+ * This function groups the brackets that share a stimulus, directly or through another bracket. The group then sends that request only
+ * once, because a second copy might be served from a cache and leave no trace in the store.
  */
 export function bracketGroups(brackets: readonly BracketRequest[]): readonly (readonly BracketRequest[])[] {
   const groupOfStimulus = new Map<string, Set<BracketRequest>>();
   const groups = new Set<Set<BracketRequest>>();
   for (const bracket of brackets) {
+    // The bracket starts a new group, which absorbs every earlier group that has one of its stimuli.
     const merged = new Set([bracket]);
     groups.add(merged);
     for (const { key } of bracket.stimuli) {

@@ -6,6 +6,9 @@ import { safeOutcome } from '../safe-outcome.js';
 import { readInSequence } from '../send-store.js';
 import { evaluateCondition } from './read-condition.js';
 
+// A bracket is a probe that reads MySQL or Redis before, during (`meanwhile`) and after some HTTP requests, which are called its stimuli.
+// This file makes the reads during and after those requests. It polls with growing pauses, because a node may write with a delay.
+
 const FIRST_PAUSE_MS = 20;
 const PAUSE_GROWTH = 1.5;
 const MAX_PAUSE_MS = 250;
@@ -14,7 +17,7 @@ type Step = BracketRequest['after'][number];
 type StepResponse = BracketResponse['after'][number];
 type ConcurrentReads = NonNullable<BracketResponse['meanwhile']>;
 
-/** Returns the baseline of an `after` read: the outcome of the same read before the stimuli, or else of the one with the same index. */
+/** Returns the earlier result to compare a read with: that of the same read before the stimuli, or else that at the same index. */
 function baselineOf(bracket: BracketRequest, read: ReadRequest, index: number, before: readonly Outcome[]): Outcome | undefined {
   const same = bracket.before.findIndex((candidate) => candidate.key === read.key);
   return before[same >= 0 ? same : index];
@@ -58,7 +61,8 @@ export function readMeanwhile(session: Session, { meanwhile = [] }: BracketReque
   const fromMs = session.now();
   const steps = meanwhile.map(async (step) => {
     const endless = { ...step, withinMs: Number.POSITIVE_INFINITY };
-    const { outcome, satisfied, waitedMs } = await readUntil(session, endless, undefined, () => !isOver());
+    const noBaseline = undefined;
+    const { outcome, satisfied, waitedMs } = await readUntil(session, endless, noBaseline, () => !isOver());
     return { outcome, satisfied, atMs: fromMs + waitedMs };
   });
   return Promise.all(steps);

@@ -9,20 +9,25 @@ import { readInSequence, runStatement } from '../send-store.js';
 import { readAfter, readMeanwhile } from './bracket-reads.js';
 import { Teardown } from './teardown.js';
 
-/** The state of one bracket while it runs. `ended` is set if it was skipped or failed before its stimuli were sent. */
+// A bracket is a probe that proves the effect of some HTTP requests, called its stimuli, in MySQL or Redis. It runs its setup, reads the
+// store, sends the stimuli, reads the store again, and tears down. An outcome of kind `withheld` means that something was skipped.
+
+/** The state of one bracket while it runs. */
 interface BracketState {
   readonly bracket: BracketRequest;
+  /** The results of the reads before the stimuli. */
   before: readonly Outcome[];
   readonly teardown: Teardown<BracketRequest>;
   readonly problems: string[];
+  /** The reads that run while the stimuli are in flight. */
   meanwhile?: Promise<BracketResponse['meanwhile']>;
+  /** Set if the bracket was skipped or failed before its stimuli were sent. */
   ended?: Outcome;
   result?: Outcome;
 }
 
 /**
- * Runs brackets that share stimuli. A bracket proves the effect of some HTTP requests (its stimuli) in MySQL or Redis: it runs its setup,
- * reads the store, sends the stimuli, reads the store again, and tears down. The teardown always runs, even after an interruption.
+ * Runs and records a group of brackets that share stimuli. The teardown always runs, even after an interruption.
  *
  * A stimulus that already has a response is not sent again, unless a bracket needs to read the store before it.
  */
@@ -36,8 +41,8 @@ export async function runBrackets(session: Session, brackets: readonly BracketRe
   } finally {
     unlock();
     for (const state of states) {
-      const lost: Outcome = { kind: 'unanswered', class: 'observer', message: 'the test sequence was aborted' };
-      session.observe(state.bracket, state.result ?? state.ended ?? lost, fromMs);
+      const aborted: Outcome = { kind: 'unanswered', class: 'observer', message: 'the test sequence was aborted' };
+      session.observe(state.bracket, state.result ?? state.ended ?? aborted, fromMs);
     }
   }
 }
@@ -57,10 +62,10 @@ function skipIfForbidden(session: Session, state: BracketState): void {
     return;
   }
   for (const stimulus of unsent) {
-    const harm = forbiddenByHarm(session, stimulus);
-    if (!harm) continue;
-    state.ended ??= harm;
-    session.observe(stimulus, harm, session.now());
+    const skipped = forbiddenByHarm(session, stimulus);
+    if (!skipped) continue;
+    state.ended ??= skipped;
+    session.observe(stimulus, skipped, session.now());
   }
 }
 
@@ -106,13 +111,13 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
 
 async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
   const brackets = states.map((state) => state.bracket);
-  const held = new Set(tokenLocks(brackets).map((wish) => wish.key));
+  const heldLockKeys = new Set(tokenLocks(brackets).map((lock) => lock.key));
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
     [...stimuli.values()].map((stimulus) => {
       const known = session.seen.get(stimulus.key);
       if (known && !mustSend(session, stimulus, brackets)) return known;
-      return sendHttp(session, stimulus, held.has(bearerKey(stimulus)));
+      return sendHttp(session, stimulus, heldLockKeys.has(bearerKey(stimulus)));
     }),
   );
   return new Map(observations.map((observation) => [observation.question.key, observation]));
@@ -126,6 +131,7 @@ async function readResults(session: Session, state: BracketState, sent: Readonly
     state.result = unsent;
     return;
   }
+  // If no stimulus got a response, nothing more will reach the store, so one read is enough.
   const shouldPoll = outcomes.length === 0 || outcomes.some((outcome) => outcome?.kind === 'answered');
   const [after, meanwhile = []] = await Promise.all([readAfter(session, bracket, before, shouldPoll), state.meanwhile]);
   const concurrentReads = meanwhile.length === 0 ? {} : { meanwhile };
@@ -136,6 +142,7 @@ async function readResults(session: Session, state: BracketState, sent: Readonly
   };
 }
 
+/** Adds the rows that a teardown statement deleted to the bracket's result. */
 function noteRemoved(state: BracketState, rows: number | undefined): void {
   const { result } = state;
   if (rows === undefined || result?.kind !== 'answered' || result.answer.kind !== 'bracket') return;

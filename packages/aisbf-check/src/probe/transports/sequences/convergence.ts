@@ -13,8 +13,9 @@ import { readInSequence, runStatement } from '../send-store.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
 /**
- * Measures how changes spread through the cluster. It runs the setup, makes each change and polls all nodes until they show it, and then
- * tears down. The teardown always runs, even after an interruption.
+ * Runs a convergence probe, which measures how changes spread through the cluster. After the setup it makes each change, and then watchers
+ * poll until they see it. There is one watcher for each node, and a watcher without a node polls the database. The teardown always runs,
+ * even after an interruption.
  */
 export async function runConvergence(session: Session, request: ConvergenceRequest): Promise<void> {
   const fromMs = session.now();
@@ -30,7 +31,7 @@ export async function runConvergence(session: Session, request: ConvergenceReque
   try {
     if (failed === undefined) await changeAll(session, request, teardown, changes);
   } finally {
-    if (changes.some(({ made }) => mayHaveArrived(made))) {
+    if (changes.some(({ made: writeOutcome }) => mayHaveArrived(writeOutcome))) {
       const send = (step: Step) =>
         step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendCleanupRequest(session, step);
       problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
@@ -44,7 +45,8 @@ type ChangeResult = ConvergenceResponse['changes'][number];
 
 /** Skips the probe before it writes anything, unless the budget covers at least one poll of each watcher. */
 function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Outcome | undefined {
-  const sent = changes.flatMap(({ watchers }) => watchers.flatMap(({ first = [], ask: send }) => [...first, send]));
+  const watchers = changes.flatMap((change) => change.watchers);
+  const sent = watchers.flatMap(({ first: preparation = [], ask: pollRequest }) => [...preparation, pollRequest]);
   const httpRequests = sent.filter((step) => step.kind === 'http');
   const shortfall = session.budget.shortfallFor(httpRequests);
   return shortfall === undefined ? undefined : withheld('budget', shortfall);
@@ -66,10 +68,16 @@ async function sendStep(session: Session, step: Step): Promise<Outcome> {
 }
 
 /** A statement that matched no row and a rejected form changed nothing, so there is nothing to poll for. */
-const tookEffect = (outcome: Outcome): boolean =>
-  succeeded(outcome) && !(outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0);
+function tookEffect(outcome: Outcome): boolean {
+  const matchedNoRow = outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
+  return succeeded(outcome) && !matchedNoRow;
+}
 
-/** @param done receives each change as it ends, so that the caller keeps the earlier ones if this function throws */
+/**
+ * Makes the changes one by one, and watches each spread.
+ *
+ * @param done receives each change as it ends, so that the caller keeps the earlier ones if this function throws
+ */
 async function changeAll(
   session: Session,
   { changes }: ConvergenceRequest,
@@ -78,13 +86,15 @@ async function changeAll(
 ): Promise<void> {
   const excludedNodes = new Set(session.cluster.nodes.map(({ id }) => id).filter((id) => session.health.isAlwaysSlow(id)));
   for (const change of changes) {
-    // If a save were aborted, the node could still store it after the teardown.
-    session.uninterruptible.add(change.make.key);
-    const made = await teardown.write(change.make, () => sendStep(session, change.make));
-    const watched = tookEffect(made) ? await watchAll(session, change, excludedNodes) : [];
-    done.push({ name: change.name, made, watched });
+    const { make: write } = change;
+    // If a write were aborted, the node could still store it after the teardown.
+    session.uninterruptible.add(write.key);
+    const writeOutcome = await teardown.write(write, () => sendStep(session, write));
+    const watched = tookEffect(writeOutcome) ? await watchAll(session, change, excludedNodes) : [];
+    done.push({ name: change.name, made: writeOutcome, watched });
+    // A node that never showed this change is not polled for the later ones.
     for (const { node, shown } of watched) if (shown === undefined && node !== undefined) excludedNodes.add(node);
-    if (!tookEffect(made) || session.signal.aborted) return;
+    if (!tookEffect(writeOutcome) || session.signal.aborted) return;
   }
 }
 
@@ -96,16 +106,17 @@ function watchAll(session: Session, { watchers, withinMs }: Change, excludedNode
 
 /** Polls one node or the database until it shows the change or the time is up. Only the last poll is recorded. */
 async function watch(session: Session, watcher: Watcher, changedMs: number, withinMs: number): Promise<Watched> {
-  const { node, first = [], ask: request, until, meanwhile } = watcher;
+  const { node, first: preparation = [], ask: request, until: newState, meanwhile: oldState } = watcher;
   const last = await poll(session.signal, async (count) => {
-    for (const step of first) await sendStep(session, step);
+    for (const step of preparation) await sendStep(session, step);
     const attempt = await sendPoll(session, request);
     const cameMs = session.now() - changedMs;
     const sentMs = attempt.fromMs - changedMs;
-    const isShown = shows(request, attempt.outcome, until);
+    const isShown = shows(request, attempt.outcome, newState);
     return {
       result: { attempt, count, sentMs, cameMs, isShown },
-      isFinal: isShown || sentMs >= withinMs || !shows(request, attempt.outcome, meanwhile),
+      // Polling continues only while there is time and the response still shows the old state.
+      isFinal: isShown || sentMs >= withinMs || !shows(request, attempt.outcome, oldState),
       pauseMs: Math.min(pauseAfter(count), Math.max(1, withinMs - cameMs)),
     };
   });
@@ -124,9 +135,12 @@ async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
 /** Detects a removal that succeeded by its response, while the database kept showing the row for the whole declared time. */
 function whyStillStored({ changes, teardown }: ConvergenceRequest, done: readonly ChangeResult[]): string | undefined {
   const removal = changes.find(({ make }) => teardown.some(({ key }) => key === make.key));
-  const database = done.find(({ name }) => name === removal?.name)?.watched.find(({ node }) => node === undefined);
-  if (removal === undefined || database === undefined || database.shown !== undefined || database.lastMs < removal.withinMs)
-    return undefined;
+  if (removal === undefined) return undefined;
+  const removalResult = done.find(({ name }) => name === removal.name);
+  const databaseWatch = removalResult?.watched.find(({ node }) => node === undefined);
+  if (databaseWatch === undefined) return undefined;
+  const isStillStored = databaseWatch.shown === undefined && databaseWatch.lastMs >= removal.withinMs;
+  if (!isStillStored) return undefined;
   return `the database still held it ${removal.withinMs / 1000} s after the node confirmed its removal`;
 }
 

@@ -8,15 +8,21 @@ import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
 import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
+// A spec is a test that the user wrote. This file sends those of its steps that change the cluster or clean up afterwards.
+
 type Cleanup = NonNullable<StepOptions['cleanup']>;
 
 /** Returns true for a step of a spec that changes the cluster or cleans up after one. */
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
-const isGone = (outcome: Outcome, { acceptedStatuses }: Cleanup): boolean =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'http' && matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
+/** Whether the response to a cleanup step shows that the test data no longer exists. */
+function isGone(outcome: Outcome, { acceptedStatuses }: Cleanup): boolean {
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return false;
+  return matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
+}
 
+/** Sends a cleanup step, once more if the connection was lost, and records whether the test data is gone. */
 async function sendCleanup(session: Session, request: HttpRequest, cleanup: Cleanup): Promise<void> {
   const first = await sendCleanupUnrecorded(session, request);
   const isConnectionLost = first.outcome.kind === 'unanswered' && CONNECTION_LOST.has(first.outcome.class);

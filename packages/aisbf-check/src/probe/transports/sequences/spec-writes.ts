@@ -4,7 +4,7 @@ import { mayHaveWritten } from './teardown.js';
 
 const keyOf = ({ what, removal }: TestData): string => `${what}\n${removal}`;
 
-/** Tracks what specs have written and not yet cleaned up, so that the run can print whatever stays behind. */
+/** Tracks the test data that user-written tests (specs) have written and not yet cleaned up, so that the run can print what stays behind. */
 export class SpecWrites {
   readonly #written = new Map<string, TestData>();
   #writesInFlight = 0;
@@ -15,7 +15,7 @@ export class SpecWrites {
     return this.#written.size > 0 || this.#writesInFlight > 0;
   }
 
-  /** Reports the data before it is sent, because the process may be killed while it waits for the response. */
+  /** Sends a write. The test data is reported first, because the process may be killed while it waits for the response. */
   async write(data: readonly TestData[], send: () => Promise<Outcome>): Promise<void> {
     for (const item of data) this.report({ ...item, state: 'written' });
     this.#writesInFlight++;
@@ -23,13 +23,19 @@ export class SpecWrites {
     this.#writesInFlight--;
     // A dashboard confirms a form with a redirect.
     const isRedirect = outcome.kind === 'answered' && outcome.answer.kind === 'http' && [302, 303].includes(outcome.answer.status);
+    // If the write surely failed, the report above is withdrawn, unless an earlier write has created the same data.
     for (const item of data) {
       if (isRedirect || mayHaveWritten(outcome)) this.#written.set(keyOf(item), item);
       else if (!this.#written.has(keyOf(item))) this.report({ ...item, state: 'removed' });
     }
   }
 
-  /** @param failure why the cleanup step failed, and the request to repeat by hand; it is undefined if the step succeeded */
+  /**
+   * Notes that a cleanup step has ended. The data is first reported as removed, which closes its entry. After a failure it is then reported
+   * as left behind, with the new details.
+   *
+   * @param failure why the step failed, and the request to repeat by hand; it is undefined if the step succeeded
+   */
   cleanedUp(data: TestData, failure: { readonly why: string; readonly removal: string } | undefined): void {
     if (!this.#written.delete(keyOf(data))) return;
     this.report({ ...data, state: 'removed' });

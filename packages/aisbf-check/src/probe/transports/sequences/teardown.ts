@@ -27,12 +27,14 @@ const WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
 /** After these errors a new connection may well succeed, and trying costs no time-out. */
 export const CONNECTION_LOST: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['reset', 'store-refused']);
 
+/** Whether the request may have reached its target, even if no response came. */
 export const mayHaveArrived = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !WITHOUT_EFFECT.has(outcome.class));
 
 export const succeeded = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && (outcome.answer.kind !== 'http' || (outcome.answer.status >= 200 && outcome.answer.status < 300));
 
+/** Whether the request may have left data in the cluster. */
 export function mayHaveWritten(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return mayHaveArrived(outcome);
   const { answer } = outcome;
@@ -69,8 +71,12 @@ function testDataRemovedBy(step: Step, cluster: string): TestData {
   return { what: `a test row in ${table} of cluster ${cluster}`, removal: printableSql(step) };
 }
 
-/** Tracks the test data that a sequence of probes (a bracket or a convergence) writes, removes it, and reports whatever stays behind. */
+/**
+ * Tracks the test data that a probe with several steps writes, removes it, and reports whatever stays behind. A bracket probe reads a store
+ * around some HTTP requests. A convergence probe makes changes and waits until the nodes show them.
+ */
 export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
+  /** True while test data may exist. */
   #isDirty: boolean;
 
   constructor(
@@ -86,7 +92,8 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     if (!isDelete(step)) this.#reportAll('written');
     const outcome = await send();
     if (!isDelete(step) && mayHaveWritten(outcome)) this.#isDirty = true;
-    if (succeeded(outcome) && this.request.teardown.every(({ key }) => key === step.key)) this.#isDirty = false;
+    const isWholeTeardown = this.request.teardown.every(({ key }) => key === step.key);
+    if (succeeded(outcome) && isWholeTeardown) this.#isDirty = false;
     if (!this.#isDirty) this.#reportAll('removed');
     return outcome;
   }
@@ -94,7 +101,7 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
   /**
    * Sends the steps of the teardown.
    *
-   * @param send must work after an interruption too
+   * @param send sends one step, and must work after an interruption too
    * @param knownFailure why the data stays even if the steps succeed
    * @returns a message for each step that left something
    */

@@ -2,7 +2,7 @@
 const MAX_GROUPS = 200;
 const OVERFLOW_GROUP = '(other)';
 
-/** Returns the first 2 segments of a key with the closing colon, or fewer for a short key. */
+/** Returns the group of a key: `a:b:` for `a:b:c`, `a:` for `a:b`, and the key itself if it has no colon. */
 function groupOf(key: string): string {
   const [first, second, ...more] = key.split(':');
   if (second === undefined) return key;
@@ -10,15 +10,16 @@ function groupOf(key: string): string {
 }
 
 export interface CountedKeys {
+  /** The number of keys for each prefix or group. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The number of keys that are under no listed prefix and do not match `wanted`. */
+  /** The number of keys that were left out of `counts`, because they have no listed prefix and do not match the `wanted` pattern. */
   readonly others: number;
 }
 
 /**
  * Counts Redis keys by the longest listed prefix that matches. Other keys are grouped by their first segments.
  *
- * @param wanted the pattern that those other keys must match to be grouped; by default all are
+ * @param wanted if given, a key without a listed prefix is grouped only if it matches this pattern
  */
 export function countByPrefix(keys: Iterable<string>, prefixes: readonly string[], wanted?: RegExp): CountedKeys {
   let others = 0;
@@ -31,7 +32,8 @@ export function countByPrefix(keys: Iterable<string>, prefixes: readonly string[
       continue;
     }
     const group = listed ?? groupOf(key);
-    const name = counts.has(group) || counts.size < prefixes.length + MAX_GROUPS ? group : OVERFLOW_GROUP;
+    const hasRoom = counts.size < prefixes.length + MAX_GROUPS;
+    const name = counts.has(group) || hasRoom ? group : OVERFLOW_GROUP;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return { counts: Object.fromEntries(counts), others };

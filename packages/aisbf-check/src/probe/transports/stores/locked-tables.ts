@@ -1,9 +1,9 @@
 import { tablesIn } from '../../../checks/probes/sql.js';
 import { StoreLocked } from './store-outcome.js';
 
-/** A lock that blocks a reader also blocks writers, but a row lock blocks only writers. */
 const isWrite = (sql: string): boolean => !sql.startsWith('SELECT');
 
+/** A statement that timed out while it waited for a lock. */
 interface Wait {
   readonly tables: readonly string[];
   readonly writing: boolean;
@@ -22,7 +22,10 @@ export class LockedTables {
   check(sql: string): void {
     if (sql.startsWith('DELETE')) return;
     const tables = tablesIn(sql);
-    const known = this.#waits.find((wait) => (isWrite(sql) || !wait.writing) && wait.tables.every((table) => tables.includes(table)));
+    // A lock that blocked a read blocks everything. A lock that blocked a write may be a row lock, which lets reads pass.
+    const wouldBlock = (wait: Wait): boolean => isWrite(sql) || !wait.writing;
+    const usesSameTables = (wait: Wait): boolean => wait.tables.every((table) => tables.includes(table));
+    const known = this.#waits.find((wait) => wouldBlock(wait) && usesSameTables(wait));
     if (known !== undefined) throw new StoreLocked(known.error);
   }
 }

@@ -12,13 +12,15 @@ import { withStoreTimeout } from './with-timeout.js';
 const MAX_CONNECTIONS = 3;
 const MYSQL_PORT = 3306;
 const ACCESS_DENIED = 1045;
-/** ProxySQL binds a connection to the writers after a `SET` that it does not track, and then refuses what its rules send to readers. */
+/** ProxySQL's error number after a `SET` that it does not track. It then pins the connection to the primary, and refuses reads for replicas. */
 const LOCKED_TO_HOSTGROUP = 9006;
 
 /** A connection that was idle for longer is pinged before use, because servers and proxies close idle connections. */
 const SURELY_OPEN_MS = 250;
 /** The server fails a statement that waits longer for a lock. An application would appear to hang by then. */
 const LOCK_WAIT_S = 2;
+/** Our own timer runs this much longer than the driver's, so that the driver's error comes first. */
+const TIMER_GRACE_MS = 500;
 
 interface Idle {
   readonly connection: Connection;
@@ -38,10 +40,12 @@ const hasErrorNumber = (error: unknown, number: number): boolean => error instan
 export class MysqlAccount {
   #idle: readonly Idle[] = [];
   readonly #slots = new Semaphore(MAX_CONNECTIONS);
+  /** Whether new connections set a lock time-out. ProxySQL may not tolerate that. */
   #limitsLockWaits = true;
 
   /**
    * @param readOnly true makes the server reject writes on these connections
+   * @param reach remembers whether the server could be reached, so that later statements can fail at once
    * @param lockedTables the tables that are known to be locked
    * @param tls the TLS settings; without them the connection is unencrypted
    */
@@ -61,7 +65,8 @@ export class MysqlAccount {
    * @throws the driver's error, StoreTimeout or StoreLocked
    */
   async query(sql: string, values: readonly (string | number | null)[], fresh = false): Promise<StatementResult> {
-    // The proxy did not pass such a statement on. Each try drops a bound connection, and no new one is bound.
+    // ProxySQL did not run a statement that it refused, so a retry is safe. Each retry drops one pinned connection, and new connections
+    // omit the `SET` that pinned it.
     for (let tries = 0; ; tries += 1) {
       try {
         return await this.#send(sql, values, fresh);
@@ -83,12 +88,12 @@ export class MysqlAccount {
       try {
         const fromMs = performance.now();
         const sent = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
-        const [result] = await withStoreTimeout(this.timeoutMs + 500, sent, 'the statement', () => connection.destroy());
-        const sinceMs = performance.now();
+        const [result] = await withStoreTimeout(this.timeoutMs + TIMER_GRACE_MS, sent, 'the statement', () => connection.destroy());
+        const endedMs = performance.now();
         if (fresh) connection.destroy();
-        else this.#idle = [...this.#idle, { connection, sinceMs }];
-        const times = { tookMs: Math.round(sinceMs - fromMs), ...(reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {}) };
-        return { result, ...times };
+        else this.#idle = [...this.#idle, { connection, sinceMs: endedMs }];
+        const connectTime = reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {};
+        return { result, tookMs: Math.round(endedMs - fromMs), ...connectTime };
       } catch (error) {
         connection.destroy();
         if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);
@@ -162,7 +167,7 @@ export class MysqlAccount {
       connection.destroy();
     });
     const lockWaits = `, lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}`;
-    // A server may default to no autocommit. Nodes would then not see the canary rows, and reads would use an old snapshot.
+    // A server may default to no autocommit. Nodes would then not see our test rows, and reads would use an old snapshot.
     const setUp = connection.query(`SET SESSION autocommit = 1${this.#limitsLockWaits ? lockWaits : ''}`);
     // If a proxy rejects this, the time-out of each statement still applies.
     await withStoreTimeout(this.timeoutMs, setUp, 'the session set-up').catch((error: unknown) => {
@@ -188,6 +193,6 @@ export class MysqlAccount {
     });
     // A connection that opens after the time-out is closed.
     const discard = (): void => void opening.then((late) => late.destroy()).catch(() => undefined);
-    return withStoreTimeout(this.timeoutMs + 500, opening, 'the connection to MySQL', discard);
+    return withStoreTimeout(this.timeoutMs + TIMER_GRACE_MS, opening, 'the connection to MySQL', discard);
   }
 }
