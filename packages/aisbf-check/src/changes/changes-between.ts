@@ -1,3 +1,10 @@
+/**
+ * Compares the states of a cluster in 2 runs and describes each change in a sentence, such as `node-1 runs 0.99.92 (was 0.99.87)`.
+ * A state consists of facts: the values of one topic (such as the release) on one component. A component (`Suspect`) has a kind (`factor`)
+ * and an id (`level`), such as `node` and `node-1`. In a difference, `says` is the sentence without its subject, `item` is an optional
+ * ending, and `touches` lists other affected components.
+ */
+
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
 import type { ClusterChange, Suspect } from '../model/finding.js';
 import { listed } from './listed.js';
@@ -5,6 +12,7 @@ import type { ClusterState, Fact } from './state.js';
 import { type Difference, route } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
+/** The names of components in sentences, by {@link keyOf}. */
 const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL', 'store redis': 'Redis', 'entry balancer': 'the balancer' };
 
 const keyOf = ({ factor, level }: Suspect): string => `${factor} ${level}`;
@@ -18,10 +26,11 @@ function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): str
   return isEqual(names.toSorted(), nodes.toSorted()) ? 'every node' : `each of ${listed(names)}`;
 }
 
-const differencesOf = (was: Fact, now: Fact): readonly Difference[] =>
-  isEqual(was.values, now.values)
-    ? []
-    : (allTopics.find(({ id }) => id === now.topic)?.compare(was.values, now.values, now.name ?? '') ?? []);
+function differencesOf(was: Fact, now: Fact): readonly Difference[] {
+  if (isEqual(was.values, now.values)) return [];
+  const topic = allTopics.find(({ id }) => id === now.topic);
+  return topic?.compare(was.values, now.values, now.name ?? '') ?? [];
+}
 
 /** A difference with the period in which it arose: after the run at `since`, and no later than the run at `seen`. */
 interface DatedDifference extends Difference, Pick<ClusterChange, 'topic' | 'since' | 'seen'> {
@@ -35,14 +44,16 @@ function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): reado
   const idOf = ({ component, says, item }: Difference): string => JSON.stringify([component, says, item]);
   const runs = between.map((fact) => {
     const changesSoFar = new Set(differencesOf(was, fact).map(idOf));
-    // Measured values never give the same text twice, so a run is also compared with the latest state.
-    // A run with too few measurements differs from neither the first nor the latest state.
+    // A difference in a measurement, such as latency, has a new text in each run, so its id never recurs.
+    // A run therefore also counts as changed if it does not differ from the latest state.
     const matchesLatest = differencesOf(fact, now).length === 0;
     return { at: fact.at, changesSoFar, matchesLatest };
   });
   return differences.map((difference) => {
-    const since = runs.findLast((run) => !run.matchesLatest && !run.changesSoFar.has(idOf(difference)))?.at ?? was.at;
-    const seen = runs.find((run) => run.at > since && run.changesSoFar.size > 0)?.at ?? now.at;
+    const lastUnchangedRun = runs.findLast((run) => !run.matchesLatest && !run.changesSoFar.has(idOf(difference)));
+    const since = lastUnchangedRun?.at ?? was.at;
+    const firstChangedRun = runs.find((run) => run.at > since && run.changesSoFar.size > 0);
+    const seen = firstChangedRun?.at ?? now.at;
     return { component: now.component, ...difference, topic: now.topic, since, seen };
   });
 }
@@ -57,7 +68,7 @@ function mergeDifferences<T>(
   return Object.values(groups).flatMap((group) => (group[0] === undefined ? [] : [merge(group[0], group)]));
 }
 
-const touchesOf = (group: readonly DatedDifference[]): readonly Suspect[] =>
+const affectedComponents = (group: readonly DatedDifference[]): readonly Suspect[] =>
   uniqBy(
     group.flatMap(({ touches = [] }) => touches),
     keyOf,
@@ -85,22 +96,22 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
     ['seen', ({ topic }) => allTopics.findIndex(({ id }) => id === topic), ({ component }) => keyOf(component), 'says'],
     ['desc', 'asc'],
   );
-  // The first merge lists all items of one component in one sentence. The second joins the nodes that have the same sentence.
+  // Lists all items of one component in one sentence: `node-1 now has rotation a, b`.
   const sentences = mergeDifferences(
     sorted,
     ({ component }) => [keyOf(component)],
-    (first, group) => ({
-      ...first,
-      says: `${first.says} ${listed(uniq(group.flatMap(({ item }) => item ?? [])).toSorted())}`.trimEnd(),
-      touches: touchesOf(group),
-    }),
+    (first, group) => {
+      const items = uniq(group.flatMap(({ item }) => item ?? [])).toSorted();
+      return { ...first, says: `${first.says} ${listed(items)}`.trimEnd(), touches: affectedComponents(group) };
+    },
   );
+  // Joins the nodes that have the same sentence. Components of other kinds stay separate.
   return mergeDifferences(
     sentences,
     ({ component }) => (component.factor === 'node' ? [] : [keyOf(component)]),
     ({ topic, says, since, seen }, group) => {
       const components = group.map(({ component }) => component);
-      const touches = touchesOf(group).flatMap((touched) => toDeclaredRoutes(touched, after));
+      const touches = affectedComponents(group).flatMap((touched) => toDeclaredRoutes(touched, after));
       // Names come from the nodes, so line breaks are removed: a name must not forge a line of the report.
       return { topic, components, touches, text: `${subjectOf(components, after)} ${says}`.replace(/\s+/g, ' '), since, seen };
     },

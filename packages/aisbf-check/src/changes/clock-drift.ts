@@ -1,2 +1,5 @@
-/** Start times of a server that differ by less than this count as equal, because clocks drift between runs and a response may be late. */
+/**
+ * The tolerance for comparing 2 estimates of when a MySQL server started. Each estimate is the time of a response minus the reported uptime,
+ * so it varies with clock drift and response time.
+ */
 export const MAX_DRIFT_SECONDS = 120;

@@ -1,4 +1,7 @@
-/** Extracts responses from a run record for the readers in `topics/`, which detect changes between runs. */
+/**
+ * Extracts responses from a run record for the readers in `topics/`, which detect changes between runs. A probe is a request that the run
+ * planned. Its `Observation` holds the request (`question`) and the outcome. A `Suspect` is a component of the cluster, such as a node.
+ */
 
 import type { EndpointId } from '../contracts/contract.js';
 import { httpExchanges } from '../contracts/exchange.js';
@@ -10,7 +13,7 @@ import { oncePer } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { BALANCER, MYSQL, node, REDIS } from './topic.js';
 
-/** Returns the component that a probe is sent to. */
+/** Returns the component that a probe is sent to. Returns undefined for a node of another environment (`neighbour`) and for multi-step probes. */
 export function targetOf(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return MYSQL;
   if (request.kind === 'redis') return REDIS;
@@ -28,8 +31,10 @@ export function probesBy(view: RunView, componentOf: (request: ProbeRequest) => 
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();
   for (const probe of view.record.observations) {
     const component = componentOf(probe.question);
-    if (component === undefined || probe.outcome.kind === 'withheld') continue;
-    const key = `${component.factor} ${component.level}`;
+    const wasSkipped = probe.outcome.kind === 'withheld';
+    if (component === undefined || wasSkipped) continue;
+    const { factor: kind, level: id } = component;
+    const key = `${kind} ${id}`;
     const group = groups.get(key) ?? { component, probes: [] };
     groups.set(key, group);
     group.probes.push(probe);
@@ -54,5 +59,6 @@ export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefin
 export function inventoryOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
   const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
   const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));
-  return sql?.endsWith(`LIMIT ${rows?.length}`) ? undefined : rows;
+  const mayBeTruncated = sql?.endsWith(`LIMIT ${rows?.length}`);
+  return mayBeTruncated ? undefined : rows;
 }

@@ -5,7 +5,7 @@ import { withoutDigests } from '../model/redacted.js';
 import type { Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** The values that a run saw on one component, with their topic (such as `release`) and the start time of the run. */
+/** The values that a run saw on one component (a `Sighting`), with their topic, such as `release`, and the start time of the run (`at`). */
 export interface Fact extends Sighting {
   readonly topic: string;
   readonly at: string;
@@ -32,14 +32,17 @@ export function stateOf(view: RunView): ClusterState {
   const { at } = view.record.started;
   // An exported record has no addresses. Its names and values are placeholders, which would all look like changes.
   const topics = addressesOf(cluster).length === 0 ? [] : allTopics;
-  const all = (view.vantages ?? [view]).flatMap((vantage) =>
-    topics.flatMap((topic) => topic.read(vantage).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
+  // A run that probed from several machines has one view for each of them.
+  const views = view.vantages ?? [view];
+  const all = views.flatMap((machineView) =>
+    topics.flatMap((topic) => topic.read(machineView).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
   );
-  const groups = groupBy(all, ({ topic, component, name = '' }) => JSON.stringify([topic, component.factor, component.level, name]));
-  // A fact that varies within one run (by worker or vantage point) is dropped, because it has no single value to compare.
-  const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) =>
-    first !== undefined && others.every(({ values }) => isEqual(values, first.values)) ? [[key, first] as const] : [],
-  );
+  const groups = groupBy(all, ({ topic, component: { factor: kind, level: id }, name = '' }) => JSON.stringify([topic, kind, id, name]));
+  // A fact that varies within one run (by worker or probing machine) is dropped, because it has no single value to compare.
+  const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) => {
+    const isSteady = first !== undefined && others.every(({ values }) => isEqual(values, first.values));
+    return isSteady ? [[key, first] as const] : [];
+  });
   return {
     facts: Object.fromEntries(steady),
     nodes: cluster.nodes.map(({ id }) => id),
@@ -49,9 +52,11 @@ export function stateOf(view: RunView): ClusterState {
 
 /** Adds a run to the known state. Facts that the run did not see are kept, so a node that comes back is compared with its state before the outage. */
 export function updatedState(known: ClusterState | undefined, latest: ClusterState): ClusterState {
-  const facts = new Map(
-    Object.entries(known?.facts ?? {}).filter(([, { component }]) => component.factor !== 'node' || latest.nodes.includes(component.level)),
-  );
-  for (const [key, fact] of Object.entries(latest.facts)) if (fact.at >= (facts.get(key)?.at ?? '')) facts.set(key, fact);
+  const isOfRemovedNode = ({ component: { factor: kind, level: id } }: Fact): boolean => kind === 'node' && !latest.nodes.includes(id);
+  const facts = new Map(Object.entries(known?.facts ?? {}).filter(([, fact]) => !isOfRemovedNode(fact)));
+  for (const [key, fact] of Object.entries(latest.facts)) {
+    const knownAt = facts.get(key)?.at;
+    if (knownAt === undefined || fact.at >= knownAt) facts.set(key, fact);
+  }
   return { ...latest, facts: Object.fromEntries(facts) };
 }

@@ -1,3 +1,8 @@
+/**
+ * Types and helpers for detecting what changed in a cluster between 2 runs. A topic is one property that can change, such as the release.
+ * A component (`Suspect`) is a part of the cluster, given by its kind (`factor`) and its id (`level`), such as `node` and `node-1`.
+ */
+
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 
@@ -16,11 +21,11 @@ export interface Sighting {
 export interface Difference {
   /** A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. */
   readonly says: string;
-  /** Ends the sentence. Differences that differ only in this field are merged into one line: `rejects the token of alice, bob`. */
+  /** An optional end of the sentence. Differences with the same `says` share one line that lists their items: `rejects the token of alice, bob`. */
   readonly item?: string;
-  /** The default is the component of the sighting. */
+  /** The subject of the sentence. The default is the component of the sighting. */
   readonly component?: Suspect;
-  /** Other components that the change affects. A finding about one of them shows the change. */
+  /** Other components that the change affects. A finding that blames one of them mentions the change. */
   readonly touches?: readonly Suspect[];
 }
 
@@ -44,7 +49,9 @@ export const route = componentOfKind('route');
 export const setting = componentOfKind('setting');
 export const MYSQL: Suspect = { factor: 'store', level: 'mysql' };
 export const REDIS: Suspect = { factor: 'store', level: 'redis' };
+/** The balancer is the entry point of the cluster. */
 export const BALANCER: Suspect = { factor: 'entry', level: 'balancer' };
+/** Stands for the cluster as a whole. */
 export const EVERYTHING: Suspect = { factor: 'everything', level: '*' };
 
 /** Returns a sighting of one value, or an empty list if the value is undefined. */
@@ -54,8 +61,10 @@ export const singleSighting = (component: Suspect, value: string | undefined, na
 /** Builds the `compare` function for sightings from {@link singleSighting}. */
 export const compareSingleValue =
   (describe: (now: string, was: string, name: string) => Difference | undefined): Topic['compare'] =>
-  ({ value: was = '' }, { value: now = '' }, name) =>
-    [describe(now, was, name) ?? []].flat();
+  ({ value: was = '' }, { value: now = '' }, name) => {
+    const difference = describe(now, was, name);
+    return difference === undefined ? [] : [difference];
+  };
 
 /** Represents a set of names as keys with empty values. */
 export const setOf = (names: readonly string[]): Values => Object.fromEntries(names.map((name) => [name, '']));
@@ -75,20 +84,22 @@ export function differingEntries(was: Values, now: Values): readonly Entry[] {
     .filter((entry) => entry.was !== entry.now);
 }
 
-/** Builds the `compare` function for values from {@link setOf}. Its sentences read `no longer has rotation quick`. */
+/**
+ * Builds the `compare` function for values from {@link setOf}. Its sentences read `no longer has rotation quick`.
+ * @param noun returns the word for a member of the set (`rotation`), given the name of the sighting
+ * @param affectedBy returns the components that an added or removed member affects
+ */
 export const compareSets =
-  (noun: (name: string) => string, touches: (key: string, name: string) => readonly Suspect[] = () => []): Topic['compare'] =>
+  (noun: (name: string) => string, affectedBy: (key: string, name: string) => readonly Suspect[] = () => []): Topic['compare'] =>
   (was, now, name) =>
     differingEntries(was, now).map((entry) => ({
       says: `${entry.now === undefined ? 'no longer' : 'now'} has ${noun(name)}`,
       item: entry.key,
-      touches: touches(entry.key, name),
+      touches: affectedBy(entry.key, name),
     }));
 
 /** Compares each field that both runs read. Its sentences read `has read_only ON (was OFF)`. */
 export const compareFields = (was: Values, now: Values): readonly Difference[] =>
-  differingEntries(was, now).flatMap((entry) =>
-    entry.was === undefined || entry.now === undefined
-      ? []
-      : { says: 'has', item: `${entry.key} ${entry.now || 'none'} (was ${entry.was || 'none'})` },
-  );
+  differingEntries(was, now)
+    .filter((entry) => entry.was !== undefined && entry.now !== undefined)
+    .map((entry) => ({ says: 'has', item: `${entry.key} ${entry.now || 'none'} (was ${entry.was || 'none'})` }));

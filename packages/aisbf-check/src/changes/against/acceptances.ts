@@ -1,3 +1,8 @@
+/**
+ * `gate --against` fails if 2 clusters differ in their configuration, unless the cluster file lists the difference under `acceptedDifferences`.
+ * This file identifies differences and writes the YAML that accepts them.
+ */
+
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { DifferenceKey } from '../../model/configuration-snapshot.js';
 
@@ -6,7 +11,10 @@ const KEY_FIELDS = ['topic', 'name', 'field', 'from', 'to'] as const;
 /** Identifies a difference between 2 clusters by its subject and both values, so that accepting it does not accept a later change too. */
 export const differenceId = (key: DifferenceKey): string => JSON.stringify(KEY_FIELDS.map((field) => key[field] ?? null));
 
-/** Reports remove control characters and break up `##[`, and editors replace typographic quotes. An escape survives all of that. */
+/**
+ * Matches what would not survive being printed and pasted: anything but printable ASCII, and the first `#` of `##[` (a CI log command).
+ * Reports remove control characters and break up `##[`, and editors replace typographic quotes. A Unicode escape is left alone.
+ */
 const NEEDS_ESCAPE = /[^\x20-\x7e]|#(?=#\[)/g;
 
 const quoted = (text: string): string =>
@@ -16,12 +24,14 @@ const quoted = (text: string): string =>
 export function acceptLine(key: DifferenceKey): string {
   const fields = KEY_FIELDS.flatMap((field) => {
     const value = key[field];
-    return value === undefined ? [] : `${field}: ${field === 'topic' ? value : quoted(value)}`;
+    if (value === undefined) return [];
+    // A topic is one of a few fixed words, such as `providers`, and needs no quotes.
+    return `${field}: ${field === 'topic' ? value : quoted(value)}`;
   });
   return `  - { ${fields.join(', ')}, reason: "intended change" }`;
 }
 
-/** Returns the lines to paste into a cluster file. The key is omitted if the file has entries already, because YAML allows a key only once. */
+/** Returns the lines to paste into a cluster file. They begin with `acceptedDifferences:` unless the file already has that key with entries. */
 export function acceptLines(differences: readonly DifferenceKey[], { acceptedDifferences = [] }: Cluster): readonly string[] {
   if (differences.length === 0) return [];
   return [...(acceptedDifferences.length === 0 ? ['acceptedDifferences:'] : []), ...differences.map(acceptLine)];

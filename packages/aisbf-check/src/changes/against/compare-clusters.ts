@@ -1,3 +1,8 @@
+/**
+ * Compares the configuration of the cluster under test (the candidate) with that of another cluster (the reference), for `gate --against`.
+ * A topic is one kind of configuration, such as providers. A gap is something that could not be compared.
+ */
+
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
 import { acceptLines, differenceId } from './acceptances.js';
@@ -16,11 +21,13 @@ const labelsOf = ({ candidate, reference }: ComparedClusters): ClusterLabels =>
 
 /** Compares one topic, such as providers. If a cluster's full listing could not be read, only the names of the items are compared. */
 function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: ClusterLabels) {
-  const isRead = (part: 'topics' | 'names'): boolean => [clusters.reference, clusters.candidate].every((cluster) => cluster[part][topic]);
-  const part = isRead('topics') ? 'topics' : 'names';
-  const [reference, candidate] = [clusters.reference[part][topic], clusters.candidate[part][topic]];
+  // A snapshot holds full listings under `topics`, and listings of names only under `names`.
+  const bothHave = (detail: 'topics' | 'names'): boolean =>
+    [clusters.reference, clusters.candidate].every((cluster) => cluster[detail][topic]);
+  const detail = bothHave('topics') ? 'topics' : 'names';
+  const [reference, candidate] = [clusters.reference[detail][topic], clusters.candidate[detail][topic]];
   const gaps = gapsOf(topic, clusters, labels);
-  const isByName = part === 'names' && isRead('names');
+  const isByName = detail === 'names' && bothHave('names');
   return {
     topic,
     differences: reference === undefined || candidate === undefined ? [] : differencesIn(topic, reference, candidate, labels),
@@ -28,6 +35,7 @@ function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: 
   };
 }
 
+/** Marks a difference as accepted (by the cluster file), expected (any deployment may have it) or unaccepted. */
 function withStatus(
   found: FoundDifference,
   clusters: ComparedClusters,
@@ -41,8 +49,7 @@ function withStatus(
 }
 
 /**
- * Compares the configuration of the cluster under test (the candidate) with that of another one (the reference), for `gate --against`.
- * It sends nothing: both configurations come from the run record.
+ * Returns the differences and shared stores of the 2 clusters. It sends nothing: both configurations come from the run record.
  * @param cluster the candidate's cluster file, with the differences that it accepts
  */
 export function compareClusters(clusters: ComparedClusters, cluster: Cluster): Comparison {
@@ -51,27 +58,29 @@ export function compareClusters(clusters: ComparedClusters, cluster: Cluster): C
   const acceptances = new Map(acceptedDifferences.map((accepted) => [differenceId(accepted), accepted]));
   const topics = COMPARED_TOPICS.map((topic) => compareTopic(topic, clusters, labels));
   const differences = topics.flatMap((topic) => topic.differences).map((found) => withStatus(found, clusters, acceptances));
-  const occurring = new Set(differences.map(differenceId));
-  const complete = topics.filter(({ gaps }) => gaps.length === 0);
+  const foundIds = new Set(differences.map(differenceId));
+  const fullyCompared = topics.filter(({ gaps }) => gaps.length === 0);
   const stores = storeSharing(clusters, labels);
   return {
     ...labels,
     source: clusters.source,
     readAt: clusters.reference.at,
-    equal: complete.filter((topic) => topic.differences.length === 0).map(({ topic }) => topic),
+    equal: fullyCompared.filter((topic) => topic.differences.length === 0).map(({ topic }) => topic),
     differences,
     notCompared: [...topics.flatMap(({ gaps }) => gaps), ...stores.gaps],
     shared: stores.shared,
-    unusedAcceptances: acceptedDifferences.filter((accepted) => !occurring.has(differenceId(accepted)) && wasCompared(accepted, clusters)),
+    unusedAcceptances: acceptedDifferences.filter((accepted) => !foundIds.has(differenceId(accepted)) && wasCompared(accepted, clusters)),
     acceptLines: acceptLines(unacceptedIn({ differences }), cluster),
     notes: clusters.notes,
   };
 }
 
-/** An acceptance is known to be unused only if both clusters were read where its difference would be. */
+/** True if both clusters were read where this accepted difference would occur. Only then can the acceptance be reported as unused. */
 function wasCompared({ topic, name }: AcceptedDifference, { candidate, reference }: ComparedClusters): boolean {
   return [candidate, reference].every(({ topics }) => {
-    const reading = topics[topic];
-    return reading !== undefined && (!TOPIC_RULES[topic].isPartial || reading.items.some((item) => item.name === name));
+    const listing = topics[topic];
+    if (listing === undefined) return false;
+    // Only some items of a partial topic are read, so the named item must be among them.
+    return !TOPIC_RULES[topic].isPartial || listing.items.some((item) => item.name === name);
   });
 }

@@ -1,3 +1,5 @@
+/** The result types of `gate --against`, which compares 2 clusters topic by topic. A topic is a kind of configuration, such as providers. */
+
 import type { AcceptedDifference, ComparedTopic, DifferenceKey } from '../../model/configuration-snapshot.js';
 
 /** A setting that differs between the cluster under test (the candidate) and the cluster that `gate --against` names (the reference). */
@@ -18,8 +20,10 @@ export interface ComparisonGap {
   readonly effect: 'none' | 'warning' | 'inconclusive';
 }
 
+/** A MySQL database or a Redis key prefix that both clusters use. */
 export interface SharedStore {
   readonly store: 'mysql' | 'redis';
+  /** Describes in one sentence what is shared. */
   readonly text: string;
   /** True if both clusters belong to the same environment. */
   readonly isAllowed: boolean;
@@ -52,5 +56,5 @@ export type ClusterLabels = Pick<Comparison, 'candidate' | 'reference'>;
 export const unacceptedIn = ({ differences }: Pick<Comparison, 'differences'>): readonly ConfigurationDifference[] =>
   differences.filter(({ status }) => status === 'unaccepted');
 
-/** The findings of a comparison are about the configuration of two clusters, so they explain no test case and no lab reproduces them. */
+/** The ids of the findings that a comparison can report. Unlike other findings, they have no failed test cases and no lab fault. */
 export const COMPARISON_FINDINGS: readonly string[] = ['environments-share-store', 'configuration-differs', 'comparison-incomplete'];

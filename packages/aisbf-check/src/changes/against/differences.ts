@@ -1,3 +1,8 @@
+/**
+ * Finds the differences between 2 clusters in one topic (a kind of configuration, such as rotations). A topic consists of named items with
+ * fields. Each item is read from one or more sources: the nodes, or MySQL. `from` is the reference's value, and `to` the candidate's.
+ */
+
 import { uniq } from 'es-toolkit';
 import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -13,20 +18,24 @@ export interface FoundDifference extends DifferenceKey {
   readonly isInconsistent: boolean;
 }
 
+/** These words stand in for a value if a setting has none but exists, or does not exist. */
 const PRESENT = 'present';
 const ABSENT = 'absent';
 const MAX_SUMMARY_LENGTH = 200;
+/** An item or field has the empty name if it is the only one, such as the release of a node. */
+const UNNAMED = '';
 
 /** Maps each value that one cluster has for a setting to its sources (nodes, or MySQL). Sources that lack the setting are under undefined. */
 type Variants = ReadonlyMap<string | undefined, readonly string[]>;
 
 /** One cluster's items of one name, and the sources that lack that name. */
-interface Side {
+interface ItemInCluster {
   readonly items: readonly ConfigurationItem[];
   readonly lacking: readonly string[];
 }
 
-function sidesByName({ items, sources }: TopicReading): (name: string) => Side {
+/** Returns a function that looks up one cluster's items by name. */
+function itemLookupFor({ items, sources }: TopicReading): (name: string) => ItemInCluster {
   const byName = new Map<string, ConfigurationItem[]>();
   for (const item of items) byName.set(item.name, [...(byName.get(item.name) ?? []), item]);
   return (name) => {
@@ -36,7 +45,7 @@ function sidesByName({ items, sources }: TopicReading): (name: string) => Side {
   };
 }
 
-function variantsOf({ items, lacking }: Side, valueIn: (item: ConfigurationItem) => string | undefined): Variants {
+function variantsOf({ items, lacking }: ItemInCluster, valueIn: (item: ConfigurationItem) => string | undefined): Variants {
   const variants = new Map<string | undefined, readonly string[]>(lacking.length === 0 ? [] : [[undefined, lacking]]);
   for (const item of items) {
     const value = valueIn(item);
@@ -52,13 +61,14 @@ function summaryOf({ values }: ConfigurationItem): string {
   return summary.length > MAX_SUMMARY_LENGTH ? `${fields.length} entries, ${digestText(summary)}` : summary;
 }
 
+/** Returns a function that reads one field of an item. It yields undefined if the item lacks the field. */
 const fieldValue =
   (field: string) =>
   ({ values }: ConfigurationItem): string | undefined =>
     Object.hasOwn(values, field) ? values[field] || PRESENT : undefined;
 
-/** Returns the value for a {@link DifferenceKey}. It names no node, because node ids change from one deployment to the next. */
-function keyValue(variants: Variants): string | undefined {
+/** Returns one cluster's value as `from` or `to`, such as `1 or 2` if its nodes disagree. Node ids are left out: they change with each deployment. */
+function combinedValue(variants: Variants): string | undefined {
   const values = [...variants.keys()];
   if (values.length === 1) return values[0];
   return values
@@ -67,17 +77,18 @@ function keyValue(variants: Variants): string | undefined {
     .join(' or ');
 }
 
-const phrase = (...words: readonly (string | undefined)[]): string => words.filter(Boolean).join(' ');
+const joinWords = (...words: readonly (string | undefined)[]): string => words.filter(Boolean).join(' ');
 
+/** Names the setting that differs, as in `column role in table users`. */
 function subjectOf({ topic, name, field }: DifferenceKey): string {
   const { itemNoun, fieldNoun } = TOPIC_RULES[topic];
-  return field === undefined ? phrase(itemNoun, name) : phrase(fieldNoun, field, 'in', itemNoun, name);
+  return field === undefined ? joinWords(itemNoun, name) : joinWords(fieldNoun, field, 'in', itemNoun, name);
 }
 
 /** Describes a difference from its key alone, which is enough if the nodes of each cluster agree. */
 export function differenceText(key: DifferenceKey, labels: ClusterLabels): string {
   const { from, to, field, topic } = key;
-  const shown = (value: string): string => phrase(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
+  const shown = (value: string): string => joinWords(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
   if (from !== undefined && to !== undefined)
     return `${subjectOf(key)}: ${shown(to)} in ${labels.candidate}, ${shown(from)} in ${labels.reference}`;
   const value = from ?? to ?? PRESENT;
@@ -85,9 +96,10 @@ export function differenceText(key: DifferenceKey, labels: ClusterLabels): strin
   return `only ${owner} has ${subjectOf(key)}${value === PRESENT ? '' : ` (${shown(value)})`}`;
 }
 
+/** Describes a difference for which the nodes of at least one cluster disagree among themselves. */
 function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): string {
   const sideText = (variants: Variants, label: string): string => {
-    if (variants.size === 1) return `${keyValue(variants) ?? ABSENT} in ${label}`;
+    if (variants.size === 1) return `${combinedValue(variants) ?? ABSENT} in ${label}`;
     const groups = [...variants].map(([value, sources]) => `${value ?? ABSENT} on ${listed(sources.toSorted())}`);
     return `the nodes of ${label} disagree (${groups.toSorted().join('; ')})`;
   };
@@ -95,8 +107,8 @@ function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: V
 }
 
 function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): readonly FoundDifference[] {
-  const [from, to] = [keyValue(reference), keyValue(candidate)];
-  // Two clusters whose nodes disagree in the same way are not known to be equal: each may serve another mix.
+  const [from, to] = [combinedValue(reference), combinedValue(candidate)];
+  // Disagreement within a cluster is always reported, even if both clusters have the same set of values: their shares may differ.
   const isInconsistent = reference.size > 1 || candidate.size > 1;
   if (from === to && !isInconsistent) return [];
   const key = { ...subject, ...omitUndefined({ from, to }) };
@@ -105,14 +117,20 @@ function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Va
   ];
 }
 
-function itemDifferences(subject: DifferenceKey, reference: Side, candidate: Side, labels: ClusterLabels): readonly FoundDifference[] {
+/** Compares one item field by field. If some source lacks the item, the item is compared as a whole instead. */
+function itemDifferences(
+  subject: DifferenceKey,
+  reference: ItemInCluster,
+  candidate: ItemInCluster,
+  labels: ClusterLabels,
+): readonly FoundDifference[] {
   if (reference.lacking.length > 0 || candidate.lacking.length > 0)
     return differenceOf(subject, variantsOf(reference, summaryOf), variantsOf(candidate, summaryOf), labels);
   const fields = uniq([...reference.items, ...candidate.items].flatMap(({ values }) => Object.keys(values)));
   return fields.toSorted().flatMap((field) => {
     const valueIn = fieldValue(field);
     return differenceOf(
-      field === '' ? subject : { ...subject, field },
+      field === UNNAMED ? subject : { ...subject, field },
       variantsOf(reference, valueIn),
       variantsOf(candidate, valueIn),
       labels,
@@ -129,12 +147,14 @@ export function differencesIn(
   candidate: TopicReading,
   labels: ClusterLabels,
 ): readonly FoundDifference[] {
-  const [inReference, inCandidate] = [sidesByName(reference), sidesByName(candidate)];
+  const [inReference, inCandidate] = [itemLookupFor(reference), itemLookupFor(candidate)];
   return uniq([...itemNames(reference), ...itemNames(candidate)])
     .toSorted()
     .flatMap((name) => {
       const [referenceSide, candidateSide] = [inReference(name), inCandidate(name)];
-      if (TOPIC_RULES[topic].isPartial && (referenceSide.items.length === 0 || candidateSide.items.length === 0)) return [];
-      return itemDifferences(name === '' ? { topic } : { topic, name }, referenceSide, candidateSide, labels);
+      const isMissingInOneCluster = referenceSide.items.length === 0 || candidateSide.items.length === 0;
+      // Only some items of a partial topic are read, so a missing item proves nothing.
+      if (TOPIC_RULES[topic].isPartial && isMissingInOneCluster) return [];
+      return itemDifferences(name === UNNAMED ? { topic } : { topic, name }, referenceSide, candidateSide, labels);
     });
 }

@@ -1,4 +1,8 @@
-/** Recognizes differences between 2 clusters that any deployment may have. `gate --against` lists them, but does not fail for them. */
+/**
+ * Recognizes differences between 2 clusters that any deployment may have. `gate --against` lists them, but does not fail for them.
+ * In a difference, `from` is the value in the reference cluster and `to` the value in the candidate (the cluster under test).
+ * An undefined value means that the cluster lacks the setting.
+ */
 
 import { intersection, isEqual } from 'es-toolkit';
 import { isBefore } from '../../contracts/supported-releases.js';
@@ -14,16 +18,17 @@ const releasesOf = ({ topics }: ConfigurationSnapshot): readonly string[] =>
 const runsNewerRelease = (cluster: ConfigurationSnapshot, other: ConfigurationSnapshot): boolean =>
   releasesOf(cluster).some((release) => releasesOf(other).some((otherRelease) => isBefore(otherRelease, release)));
 
-/** A migration adds columns, so they are expected on the side with the newer release. That is the reference in a rollback. */
+/** True if only the cluster with the newer release has the column, as after a migration. In a rollback, the reference is the newer one. */
 function isColumnOfNewerRelease({ from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
   if (from === undefined) return runsNewerRelease(candidate, reference);
   return to === undefined && runsNewerRelease(reference, candidate);
 }
 
-/** A release that cannot load a type of provider lists none of its models. They appear with the release that fixes this. */
+/** True if only the newer candidate lists models of a provider that the reference has configured too. Older releases cannot load some providers. */
 function isRepairedProvider({ name, field, from }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const isConfigured = reference.names.providers?.items.some((provider) => provider.name === name) === true;
-  return field === undefined && from === undefined && isConfigured && runsNewerRelease(candidate, reference);
+  const onlyCandidateListsModels = field === undefined && from === undefined;
+  return onlyCandidateListsModels && isConfigured && runsNewerRelease(candidate, reference);
 }
 
 /** Lists the providers with a loopback address, each with its port. */
@@ -39,15 +44,17 @@ const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
  */
 function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const [before, after] = [loopbackEndpoint(from), loopbackEndpoint(to)];
-  if (field !== 'endpoint' || before === undefined || before.withoutPort !== after?.withoutPort) return false;
+  if (field !== 'endpoint' || before === undefined || after === undefined) return false;
+  if (before.withoutPort !== after.withoutPort) return false;
   const [inReference, inCandidate] = [loopbackProviders(reference), loopbackProviders(candidate)];
-  if (inReference.some(({ port }) => inCandidate.some((provider) => provider.port === port))) return false;
-  const common = intersection(
+  const haveCommonPort = inReference.some(({ port }) => inCandidate.some((provider) => provider.port === port));
+  if (haveCommonPort) return false;
+  const otherProvidersInBoth = intersection(
     inReference.map((provider) => provider.name),
     inCandidate.map((provider) => provider.name),
   ).filter((other) => other !== name);
   const providersAt = (providers: typeof inReference, port: string): readonly string[] =>
-    common.filter((other) => providers.some((provider) => provider.name === other && provider.port === port));
+    otherProvidersInBoth.filter((other) => providers.some((provider) => provider.name === other && provider.port === port));
   return isEqual(providersAt(inReference, before.port), providersAt(inCandidate, after.port));
 }
 
@@ -55,6 +62,7 @@ function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, {
 export function whyExpected(difference: FoundDifference, clusters: Clusters): string | undefined {
   const { topic, isInconsistent } = difference;
   if (topic === 'release') return 'a deployment may change the release';
+  // Nodes of one cluster that disagree with each other are never expected.
   if (isInconsistent) return undefined;
   if (topic === 'schema' && isColumnOfNewerRelease(difference, clusters)) return 'a newer release may add columns';
   if (topic === 'models' && isRepairedProvider(difference, clusters)) return 'the older release lists no model of this provider';

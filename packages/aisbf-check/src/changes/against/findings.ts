@@ -6,25 +6,27 @@ import type { RunStarted } from '../../record/events.js';
 import { type Comparison, unacceptedIn } from './comparison.js';
 import { gapLines } from './gaps.js';
 
+/** These findings come from configuration, so their evidence counts no test cases: 0 failed out of 0. */
 const NO_TEST_CASES = { failed: 0, of: 0 };
 
-/** Turns the comparison of 2 clusters (`gate --against`) into findings, the most severe first. */
+/** Turns the comparison of the cluster under test (candidate) with another one (reference) into findings, the most severe first. */
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
-  const file = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
+  const fileArgument = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
+  // The cause is known for certain (`attributed`), so there are no suspected components (`culprits`) or other explanations (`rivals`).
   const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
     ...describeFinding(named, []),
     culprits: [],
     about,
     evidence: { inside: NO_TEST_CASES, outside: NO_TEST_CASES, facts },
-    next: `aisbf-check gate${file} --against ${shellQuote(source)}`,
+    next: `aisbf-check gate${fileArgument} --against ${shellQuote(source)}`,
     checks: [],
     attribution: 'attributed',
     rivals: [],
     waived: null,
   });
   const environments = `the environment of ${candidate} is ${cluster.environment}, and that of ${reference} is ${compared?.reference.environment}`;
-  const sharing = shared
+  const sharedStoreFindings = shared
     .filter(({ isAllowed }) => !isAllowed)
     .map(({ store, text }) => {
       const named: NamedFinding =
@@ -37,13 +39,10 @@ export function comparisonFindings(comparison: Comparison, { cluster, compared }
   const settings = differences.length === 1 ? '1 setting' : `${differences.length} settings`;
   const warnings = gapLines(notCompared.filter(({ effect }) => effect === 'warning'));
   const isInconclusive = notCompared.some(({ effect }) => effect === 'inconclusive');
-  return [
-    ...sharing,
-    ...(differences.length === 0
-      ? []
-      : [findingOf({ id: 'configuration-differs', values: { candidate, reference, settings } }, reference, differences)]),
-    ...(warnings.length === 0 || isInconclusive
-      ? []
-      : [findingOf({ id: 'comparison-incomplete', values: { reference } }, reference, warnings)]),
-  ];
+  const findings = [...sharedStoreFindings];
+  if (differences.length > 0)
+    findings.push(findingOf({ id: 'configuration-differs', values: { candidate, reference, settings } }, reference, differences));
+  if (warnings.length > 0 && !isInconclusive)
+    findings.push(findingOf({ id: 'comparison-incomplete', values: { reference } }, reference, warnings));
+  return findings;
 }

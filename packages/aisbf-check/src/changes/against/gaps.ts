@@ -1,3 +1,5 @@
+/** Lists the gaps of `gate --against`: the topics (kinds of configuration, such as providers) that it could not fully compare between 2 clusters. */
+
 import { difference } from 'es-toolkit';
 import type { ComparedClusters, ComparedTopic, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 import { listed } from '../listed.js';
@@ -5,25 +7,32 @@ import type { ClusterLabels, ComparisonGap } from './comparison.js';
 import { itemNames } from './differences.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
+/** One of the 2 compared clusters. */
 interface LabelledCluster {
   readonly snapshot: ConfigurationSnapshot;
+  /** The name of the cluster in reports. */
   readonly label: string;
+  /** The cluster that it is compared with. */
   readonly other: ConfigurationSnapshot;
+  /** True if the snapshot comes from the record of an earlier run instead of a live cluster. */
   readonly isRecord?: boolean;
 }
 
+/** The wording for each cluster file setting that a topic may need. */
 const DECLARATIONS = { global: 'global identity', mysql: 'mysql' } as const;
 
+/** True if some node returned any listing at all. */
 const hasResponse = ({ topics, names }: ConfigurationSnapshot): boolean =>
   [...Object.values(names), topics.models, topics.release].some((reading) => reading !== undefined);
 
 /** Explains why a topic, such as providers, could not be read from a cluster, and decides how that affects the gate. */
 function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
   const { needs, isRequired } = TOPIC_RULES[topic];
-  const isOneSided = other.topics[topic] !== undefined;
+  const wasReadInOtherCluster = other.topics[topic] !== undefined;
+  const optionalEffect = wasReadInOtherCluster ? 'warning' : 'none';
   if (needs !== undefined && !snapshot.declares.includes(needs))
-    return { reason: `the cluster file of ${label} has no ${DECLARATIONS[needs]}`, effect: isOneSided ? 'warning' : 'none' };
-  const effect = isRequired ? 'inconclusive' : isOneSided ? 'warning' : 'none';
+    return { reason: `the cluster file of ${label} has no ${DECLARATIONS[needs]}`, effect: optionalEffect };
+  const effect = isRequired ? 'inconclusive' : optionalEffect;
   if (isRecord) return { reason: `the record of ${label} lacks the responses`, effect };
   if (needs === 'mysql') return { reason: `could not be read from the database of ${label}`, effect };
   if (!hasResponse(snapshot)) return { reason: `no node of ${label} gave a valid response`, effect };
@@ -32,15 +41,17 @@ function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }:
 
 function gapsOfCluster(topic: ComparedTopic, cluster: LabelledCluster): readonly ComparisonGap[] {
   const { snapshot, label, other } = cluster;
-  const [reading, otherReading] = [snapshot.topics[topic], other.topics[topic]];
-  if (reading === undefined) return [{ topic, ...unreadTopic(topic, cluster) }];
-  if (otherReading === undefined) return [];
+  const [listing, otherListing] = [snapshot.topics[topic], other.topics[topic]];
+  if (listing === undefined) return [{ topic, ...unreadTopic(topic, cluster) }];
+  if (otherListing === undefined) return [];
+  // Only some items of a partial topic are read. An item that was read in one cluster only cannot be compared.
   if (TOPIC_RULES[topic].isPartial) {
-    const unmatched = difference(itemNames(reading), itemNames(otherReading));
+    const unmatched = difference(itemNames(listing), itemNames(otherListing));
     return unmatched.length === 0 ? [] : [{ topic, reason: `read only in ${label}: ${listed(unmatched)}`, effect: 'none' }];
   }
-  const unread = TOPIC_RULES[topic].needs === 'mysql' ? [] : difference(snapshot.nodes, reading.sources);
-  return unread.length === 0 ? [] : [{ topic, reason: `not read on ${listed(unread)} of ${label}`, effect: 'warning' }];
+  // Topics that do not come from MySQL should have been read on every node.
+  const unreadNodes = TOPIC_RULES[topic].needs === 'mysql' ? [] : difference(snapshot.nodes, listing.sources);
+  return unreadNodes.length === 0 ? [] : [{ topic, reason: `not read on ${listed(unreadNodes)} of ${label}`, effect: 'warning' }];
 }
 
 /** Lists what `gate --against` could not compare of a topic, and why. The list is empty only if both clusters were read in full. */

@@ -1,3 +1,5 @@
+/** Normalizes the URLs of AI providers, so that the providers of 2 clusters can be compared. */
+
 import { digest } from '../../model/key.js';
 import { withoutDigests } from '../../model/redacted.js';
 import type { Values } from '../topic.js';
@@ -6,14 +8,19 @@ import { withoutKeys } from '../topics/inventory.js';
 /** Replaces a text that must not be shown with its hash, which can still be compared. */
 export const digestText = (text: string): string => `sha256:${digest(text)}`;
 
-/** Some gateways have an API key in their path. Such a key has at least 16 letters and digits in a row, or is a UUID. */
-const looksLikeKey = (segment: string): boolean =>
-  /[a-z\d]{16}|[a-f\d]{8}(-[a-f\d]{4}){3}-/i.test(segment) && /\d|[a-z][A-Z]/.test(segment);
+const LONG_TOKEN_OR_UUID = /[a-z\d]{16}|[a-f\d]{8}(-[a-f\d]{4}){3}-/i;
+const DIGIT_OR_MIXED_CASE = /\d|[a-z][A-Z]/;
+
+/** Some gateways have an API key in their path. Unlike a long word, a key contains a digit or mixes upper and lower case. */
+const looksLikeKey = (segment: string): boolean => LONG_TOKEN_OR_UUID.test(segment) && DIGIT_OR_MIXED_CASE.test(segment);
+
+const ORIGIN_AND_PATH = /^([^/]*\/\/[^/]*)?(.*)$/s;
 
 /** Prepares a provider's URL for comparison without exposing secrets: credentials are dropped, and the query and key-like segments are hashed. */
 export function endpointFields(listedUrl: string): Values {
+  // Redacted secrets carry a hash that differs in each run, so those hashes are removed first.
   const endpoint = withoutDigests(listedUrl);
-  const [, origin = '', path = ''] = /^([^/]*\/\/[^/]*)?(.*)$/s.exec(withoutKeys(endpoint)) ?? [];
+  const [, origin = '', path = ''] = ORIGIN_AND_PATH.exec(withoutKeys(endpoint)) ?? [];
   const segments = path.split('/').map((segment) => (looksLikeKey(segment) ? digestText(segment) : segment));
   const query = /\?([^#]+)/.exec(endpoint)?.[1];
   return {

@@ -1,6 +1,7 @@
 /**
  * Reads the topics that `gate --against` compares (providers, rotations, users, ...) from the responses of a run.
- * It reuses the readers of the `changes` command where they exist. A sighting holds the values that a run saw on one component.
+ * It reuses the readers of the `changes` command where they exist. A sighting holds the values that a run saw on one component,
+ * such as a node. `component.level` is the id of that component.
  */
 
 import { mapKeys, omit } from 'es-toolkit';
@@ -22,21 +23,26 @@ export interface RawReading {
 
 type Reader = (view: RunView) => RawReading;
 
+/** Runs the reader that the `changes` command has for this topic. */
 export const sightingsOf = (view: RunView, topicId: string): readonly Sighting[] =>
   allTopics.find(({ id }) => id === topicId)?.read(view) ?? [];
 
+/** Every node that returned the endpoint's listing counts as a source, even if the listing was empty. */
 const fromListing = (view: RunView, endpoint: EndpointId, sightings: readonly Sighting[]): RawReading => ({
   sources: listingsOf(view, endpoint).map(({ component }) => component.level),
   sightings,
 });
 
+/** Only the components that have a sighting count as sources. */
 const fromSightings = (sightings: readonly Sighting[]): RawReading => ({
   sources: sightings.map(({ component }) => component.level),
   sightings,
 });
 
+/** An item with only one value stores it under the empty field name. */
 const singleValue = (value = ''): Values => ({ '': value });
 
+/** Splits a sighting whose keys are a set of names into one item for each name. */
 const itemsOfSet = ({ component, values }: Sighting): readonly Sighting[] =>
   Object.keys(values).map((name) => ({ component, name, values: {} }));
 
@@ -60,6 +66,7 @@ const readModels: Reader = (view) =>
   fromListing(
     view,
     'models',
+    // The `changes` command names these sightings `<provider>/`. The slash is removed.
     sightingsOf(view, 'models').map(({ name = '', ...sighting }) => ({ ...sighting, name: name.replace(/\/$/, '') })),
   );
 
@@ -81,17 +88,21 @@ function readDisabledProviders(view: RunView): RawReading {
   return { ...fromSightings(listings), sightings: listings.flatMap(itemsOfSet) };
 }
 
+/** Reads one item for each table, with its columns as fields. */
 function readSchema(view: RunView): RawReading {
-  // MySQL hides the columns that the account may not read, and `migration-level` has no result for such a table.
-  const hiddenTables = view.cells
-    .filter(({ cell, verdict }) => cell.check === 'migration-level' && verdict.status !== 'pass' && verdict.status !== 'fail')
-    .map(({ cell }) => cell.part);
+  // The `migration-level` check has one test case for each table (`part`). It neither passes nor fails if MySQL hides the table's columns.
+  const { cells: judgedCases } = view;
+  const hiddenTables = judgedCases
+    .filter(({ cell: testCase }) => testCase.check === 'migration-level')
+    .filter(({ verdict: result }) => result.status !== 'pass' && result.status !== 'fail')
+    .map(({ cell: testCase }) => testCase.part);
   return fromSightings(
     sightingsOf(view, 'schema')
       .filter(({ name }) => !hiddenTables.includes(name))
       .map(({ name = '', values }) => ({
         component: MYSQL,
         name,
+        // Shortens each key from `table.column` to `column`.
         values: mapKeys(values, (_, key) => String(key).slice(name.length + 1)),
       })),
   );
@@ -102,7 +113,8 @@ function readAuthentication(view: RunView): RawReading {
   const { path, schema } = view.ctx.contract.endpoints.version;
   return fromSightings(
     exchangesOf(view).flatMap(({ request, http }) => {
-      if (request.to.kind !== 'node' || request.path !== path || request.bearer.kind !== 'none' || http === undefined) return [];
+      const isAnonymousVersionRequest = request.path === path && request.bearer.kind === 'none';
+      if (request.to.kind !== 'node' || !isAnonymousVersionRequest || http === undefined) return [];
       const isEnabled = http.status === 401 || http.status === 403;
       if (!isEnabled && !schema.safeParse(responseView(http).json).success) return [];
       return { component: node(request.to.id), values: singleValue(isEnabled ? 'enabled' : 'disabled') };
@@ -127,6 +139,7 @@ const readUsers =
 
 const USER_LISTS = ['provider', 'rotation', 'autoselect'];
 
+/** Merges a user's 3 lists, each named `<kind> <username>`, into one set of `<kind> <id>`. Returns undefined if a list was not read. */
 function userConfiguration(lists: readonly Sighting[]): Values | undefined {
   if (lists.length < USER_LISTS.length) return undefined;
   return setOf(lists.flatMap(({ name = '', values }) => Object.keys(values).map((id) => `${name.split(' ')[0]} ${id}`)));

@@ -1,9 +1,12 @@
+/** Detects whether the cluster under test (the candidate) uses the same MySQL database or Redis keys as another cluster (the reference). */
+
 import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
 import type { ClusterLabels, ComparisonGap, SharedStore } from './comparison.js';
 
 interface StoreSharing {
   readonly shared: readonly SharedStore[];
+  /** The stores for which sharing could not be determined. */
   readonly gaps: readonly ComparisonGap[];
 }
 
@@ -12,11 +15,15 @@ const NOTHING_SHARED: StoreSharing = { shared: [], gaps: [] };
 const isOneEnvironment = ({ candidate, reference }: ComparedClusters): boolean =>
   candidate.environment.toLowerCase() === reference.environment.toLowerCase();
 
-/** A cloned MySQL server may keep the UUID and host name of its origin. Different start times while both were running prove that there are 2. */
+/**
+ * True if the snapshots show 2 separate MySQL servers: their start times differ, and both had started before either snapshot was taken,
+ * which rules out a restart. UUID and host name cannot show this, because a cloned server may keep both.
+ */
 function ranSideBySide(snapshots: readonly ConfigurationSnapshot[]): boolean {
-  const [first, second] = snapshots.map(({ database }) => database?.startedAt);
-  if (first === undefined || second === undefined || Math.abs(first - second) <= MAX_DRIFT_SECONDS) return false;
-  return snapshots.every(({ at }) => Math.max(first, second) < Date.parse(at) / 1000);
+  const [firstStartSeconds, secondStartSeconds] = snapshots.map(({ database }) => database?.startedAt);
+  if (firstStartSeconds === undefined || secondStartSeconds === undefined) return false;
+  if (Math.abs(firstStartSeconds - secondStartSeconds) <= MAX_DRIFT_SECONDS) return false;
+  return snapshots.every(({ at: takenAt }) => Math.max(firstStartSeconds, secondStartSeconds) < Date.parse(takenAt) / 1000);
 }
 
 function databaseSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {
@@ -34,6 +41,7 @@ function databaseSharing(clusters: ComparedClusters, labels: ClusterLabels): Sto
   return { shared: [{ store: 'mysql', text, isAllowed: isOneEnvironment(clusters) }], gaps: [] };
 }
 
+/** Redis keys are shared if the key prefixes overlap within the same database of the same server. */
 function prefixSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {
   const [ours, theirs] = [clusters.candidate.redis, clusters.reference.redis];
   const gap = (reason: string): StoreSharing => ({ shared: [], gaps: [{ topic: 'shared-prefixes', reason, effect: 'warning' }] });
@@ -50,6 +58,7 @@ function prefixSharing(clusters: ComparedClusters, labels: ClusterLabels): Store
   if (ours.server.db !== theirs.server.db) return NOTHING_SHARED;
   if (ours.server.runId === theirs.server.runId)
     return { shared: [{ store: 'redis', text: `${overlap} in one Redis database`, isAllowed: isOneEnvironment(clusters) }], gaps: [] };
+  // The run id of Redis changes at a restart. Different ids prove 2 servers only if the reference was read live, from its cluster file.
   if (clusters.sourceKind === 'cluster-file') return NOTHING_SHARED;
   const reason = `${overlap}, and a record does not show whether this is another Redis or the same one after a restart`;
   return { shared: [], gaps: [{ topic: 'shared-prefixes', reason, effect: 'none' }] };

@@ -1,3 +1,8 @@
+/**
+ * Builds a snapshot of a cluster's configuration from the responses of a run. The snapshot has one listing for each topic (a kind of
+ * configuration, such as providers). A sighting holds the values of one item as one source (a node, or MySQL) reported them.
+ */
+
 import { groupBy, orderBy, uniq } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
 import { globalIdentities, probedNodes } from '../../checks/core/nodes.js';
@@ -25,11 +30,12 @@ function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   const items = Object.values(groups).map((group) => ({
     name: group[0]?.name ?? '',
     values: group[0]?.values ?? {},
-    sources: uniq(group.map(({ component }) => component.level)).toSorted(),
+    sources: uniq(group.map(({ component: { level: sourceId } }) => sourceId)).toSorted(),
   }));
   return { sources: uniq(sources).toSorted(), items: orderBy(items, ['name'], ['asc']) };
 }
 
+/** Runs the reader of each topic. Topics for which no source responded are left out. */
 function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record<ComparedTopic, TopicReading>> {
   return Object.fromEntries(
     COMPARED_TOPICS.flatMap((topic) => {
@@ -39,9 +45,13 @@ function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record
   );
 }
 
+/** Identifies the MySQL server and database. Returns undefined if the run could not read them. */
 function databaseOf(view: RunView): DatabaseIdentity | undefined {
   const { hostname, port, server_uuid, server_uid } = variablesOf(view, settingsRequest);
-  const schema = rowsOf(view.seen.get(columnsRequest(view.ctx).key))?.[0]?.['s'];
+  const { seen: observationsByKey } = view;
+  const [firstColumn] = rowsOf(observationsByKey.get(columnsRequest(view.ctx).key)) ?? [];
+  // The query for the columns selects the name of the database as `s`.
+  const schema = firstColumn?.['s'];
   if (hostname === undefined || port === undefined || typeof schema !== 'string') return undefined;
   const uuid = server_uuid ?? server_uid;
   const startedAt = sightingsOf(view, 'mysql-server')[0]?.values['startedAt'];
@@ -53,6 +63,7 @@ function databaseOf(view: RunView): DatabaseIdentity | undefined {
   };
 }
 
+/** Returns the key prefixes that the cluster uses in Redis and, if the run could read it, the identity of the server. */
 function redisOf(view: RunView): RedisUse | undefined {
   const { redis } = view.ctx.cluster;
   if (redis === undefined) return undefined;
@@ -67,12 +78,15 @@ function redisOf(view: RunView): RedisUse | undefined {
 export function snapshotOf(view: RunView): ConfigurationSnapshot {
   const { cluster } = view.ctx;
   const [database, redis] = [databaseOf(view), redisOf(view)];
+  const declares: ('global' | 'mysql')[] = [];
+  if (globalIdentities(cluster).length > 0) declares.push('global');
+  if (cluster.mysql) declares.push('mysql');
   return {
     cluster: cluster.name,
     environment: cluster.environment,
     at: view.record.started.at,
     nodes: probedNodes(cluster).map(({ id }) => id),
-    declares: [...(globalIdentities(cluster).length > 0 ? (['global'] as const) : []), ...(cluster.mysql ? (['mysql'] as const) : [])],
+    declares,
     topics: readingsOf(view, TOPIC_READERS),
     names: readingsOf(view, NAME_READERS),
     ...omitUndefined({ database, redis }),

@@ -8,7 +8,10 @@ export interface TopicRule {
   readonly fieldNoun?: string;
   /** Precedes the value of a field, as in `weight 5`. */
   readonly valueNoun?: string;
-  /** The cluster file must declare this to compare the topic. Topics that need `mysql` are read there, and all others on each node. */
+  /**
+   * What the cluster file must declare before the topic can be read: a token for the global API (`global`), or a MySQL connection (`mysql`).
+   * Topics that need `mysql` are read from the database, and all others from each node.
+   */
   readonly needs?: ConfigurationSnapshot['declares'][number];
   /** True if the gate is inconclusive when the topic cannot be read although the cluster file declares what it needs. */
   readonly isRequired?: true;

@@ -1,18 +1,23 @@
-/** Detects changes between runs in what MySQL stores about the declared identities. Other users are ignored, because they change all the time. */
+/**
+ * Detects changes between runs in what MySQL stores about the identities (API tokens) of the cluster file. Other users change all the time
+ * and are ignored. Each `Topic` reads one property from a run and compares 2 values of it; `says` is the text that follows the identity's id.
+ */
 
 import { mapValues } from 'es-toolkit';
 import { ownerRequest } from '../../checks/scenarios/token-owner.js';
 import { inventoryOf, rowsOf } from '../sources.js';
 import { compareFields, compareSets, compareSingleValue, identity, provider, route, setOf, singleSighting, type Topic } from '../topic.js';
 
+/** The user who owns each token, and whether the token is active. */
 const tokenOwners: Topic = {
   id: 'identity',
   read: (view) =>
     view.ctx.cluster.identities.flatMap((declared) => {
-      const found = rowsOf(view.seen.get(ownerRequest(view.ctx, declared).key));
-      if (found === undefined) return [];
+      const { seen: observationsByKey } = view;
+      const ownerRows = rowsOf(observationsByKey.get(ownerRequest(view.ctx, declared).key));
+      if (ownerRows === undefined) return [];
       const component = identity(declared.id);
-      const [row] = found;
+      const [row] = ownerRows;
       if (row === undefined) return { component, values: { 'token status': 'not in MySQL' } };
       const { active, ...others } = row;
       return {
@@ -32,27 +37,30 @@ const tiers: Topic = {
   compare: compareSingleValue((now, was) => ({ says: `has tier ${now} (was ${was})` })),
 };
 
-/** Canary rows are temporary test rows, here from a concurrent run of this tool. */
-const isCanary = (id: string): boolean => id.startsWith('aisbf-check-');
+/** True for a temporary test row, which a concurrent run of this tool may have created. */
+const isTestRow = (id: string): boolean => id.startsWith('aisbf-check-');
 
+/** The ids of each user's own providers, rotations and autoselects. Each list is named `<kind> <username>`. */
 const userConfiguration: Topic = {
   id: 'user-configuration',
   read: (view) =>
-    ['provider', 'rotation', 'autoselect'].flatMap((name) => {
-      const all = inventoryOf(view, `user-${name}s`);
+    ['provider', 'rotation', 'autoselect'].flatMap((kind) => {
+      const rows = inventoryOf(view, `user-${kind}s`);
       return view.ctx.cluster.identities.flatMap(({ id, username }) => {
-        if (all === undefined || username === undefined) return [];
-        const ids = all.filter((row) => row['username'] === username).map((row) => String(row[`${name}_id`]));
+        if (rows === undefined || username === undefined) return [];
+        const ids = rows.filter((row) => row['username'] === username).map((row) => String(row[`${kind}_id`]));
         // The name includes the username, so that lists of different users are not compared after the cluster file changes.
-        return { component: identity(id), name: `${name} ${username}`, values: setOf(ids.filter((one) => !isCanary(one))) };
+        return { component: identity(id), name: `${kind} ${username}`, values: setOf(ids.filter((one) => !isTestRow(one))) };
       });
     }),
   compare: compareSets(
-    (name) => `its own ${name.split(' ')[0]}`,
-    (id, name) => [route(id), ...(name.startsWith('provider') ? [provider(id)] : [])],
+    (listName) => `its own ${listName.split(' ')[0]}`,
+    // A change affects the route with this id and, in a list of providers, the provider too.
+    (id, listName) => [route(id), ...(listName.startsWith('provider') ? [provider(id)] : [])],
   ),
 };
 
+/** The kind and username that the cluster file gives each identity. */
 const declaredIdentities: Topic = {
   id: 'declared-identity',
   read: ({ ctx }) =>

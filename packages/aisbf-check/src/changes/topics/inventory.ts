@@ -1,4 +1,7 @@
-/** Detects changes between runs in each node's release, providers, rotations, autoselects and models. Each topic reads and compares one of them. */
+/**
+ * Detects changes between runs in each node's release, providers, rotations, autoselects and models. Each `Topic` reads and compares one
+ * of them. A change is reported as a sentence: the node, then `says`, then `item`. `touches` lists other components that it affects.
+ */
 
 import { groupBy, mapValues } from 'es-toolkit';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
@@ -26,24 +29,25 @@ const release: Topic = {
   compare: compareSingleValue((now, was) => ({ says: `runs ${now} (was ${was})` })),
 };
 
-/** Reads the names from the root page, which needs no global token. The listings are the fallback if a node blocks that page. */
+/** The names of a node's providers, rotations and autoselects. They come from the root page or, if a node blocks it, from the listings. */
 const names: Topic = {
   id: 'inventory',
   read(view) {
     const { providersOf, rotationsOf, autoselectsOf } = view.ctx.contract;
     const kinds = [
-      ['provider', 'providers', 'providers', providersOf],
-      ['rotation', 'rotations', 'rotations', rotationsOf],
-      ['autoselect', 'autoselect', 'autoselects', autoselectsOf],
+      { name: 'provider', rootField: 'providers', endpoint: 'providers', parseListing: providersOf },
+      { name: 'rotation', rootField: 'rotations', endpoint: 'rotations', parseListing: rotationsOf },
+      { name: 'autoselect', rootField: 'autoselect', endpoint: 'autoselects', parseListing: autoselectsOf },
     ] as const;
     const roots = listingsOf(view, 'root').map(({ component, json }) => ({ component, root: rootSchema.parse(json) }));
-    const withRoot = new Set(roots.map(({ component }) => component.level));
-    return kinds.flatMap(([name, field, endpoint, project]) => [
-      ...roots.map(({ component, root }) => ({ component, name, values: setOf(root[field]) })),
-      ...listingsOf(view, endpoint)
-        .filter(({ component }) => !withRoot.has(component.level))
-        .map(({ component, json }) => ({ component, name, values: setOf([...project(json).keys()]) })),
-    ]);
+    const nodesWithRoot = new Set(roots.map(({ component: { level: nodeId } }) => nodeId));
+    return kinds.flatMap(({ name, rootField, endpoint, parseListing }) => {
+      const fromRoots = roots.map(({ component, root }) => ({ component, name, values: setOf(root[rootField]) }));
+      const fromListings = listingsOf(view, endpoint)
+        .filter(({ component: { level: nodeId } }) => !nodesWithRoot.has(nodeId))
+        .map(({ component, json }) => ({ component, name, values: setOf([...parseListing(json).keys()]) }));
+      return [...fromRoots, ...fromListings];
+    });
   },
   compare: compareSets(
     (kind) => kind,
@@ -56,6 +60,7 @@ function describeMemberChange({ key, was, now }: Entry): string {
   return was === undefined ? `now has ${key}` : `gives ${key} weight ${now} (was ${was})`;
 }
 
+/** The weight of each model in a rotation. A model that is listed twice has both weights, as in `1+3`. */
 const rotations: Topic = {
   id: 'rotations',
   read: (view) =>
@@ -65,8 +70,8 @@ const rotations: Topic = {
         return {
           component,
           name,
-          values: mapValues(byModel, (same) =>
-            same
+          values: mapValues(byModel, (modelMembers) =>
+            modelMembers
               .map(({ weight }) => weight ?? 'none')
               .toSorted()
               .join('+'),
@@ -115,7 +120,7 @@ const providers: Topic = {
       })),
     ),
   compare: (was, now, name) =>
-    compareFields(was, now).map((one) => ({ ...one, says: `calls provider ${name} with`, touches: [provider(name)] })),
+    compareFields(was, now).map((difference) => ({ ...difference, says: `calls provider ${name} with`, touches: [provider(name)] })),
 };
 
 /** Models are compared per provider. A node lists no model of a provider until it has fetched that provider's list, and that is not a change. */
@@ -141,13 +146,16 @@ const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
   'manually-disabled': 'has disabled provider',
 };
 
+/** Whether each node can use each provider, as shown by the chats that name the provider directly. */
 const providerUse: Topic = {
   id: 'provider-use',
   read: (view) =>
-    exchangesOf(view).flatMap(({ request: { to, chat, factors }, reading }) => {
-      if (to.kind !== 'node' || chat?.kind !== 'direct' || factors.provider === undefined) return [];
-      const { code } = reading.meaning;
-      return code in TEXT_BY_CHAT_RESULT ? singleSighting(node(to.id), code, factors.provider) : [];
+    exchangesOf(view).flatMap(({ request, reading: interpretation }) => {
+      const { to, chat } = request;
+      const providerId = request.factors.provider;
+      if (to.kind !== 'node' || chat?.kind !== 'direct' || providerId === undefined) return [];
+      const { code: chatResult } = interpretation.meaning;
+      return chatResult in TEXT_BY_CHAT_RESULT ? singleSighting(node(to.id), chatResult, providerId) : [];
     }),
   compare: compareSingleValue((now, _, name) => ({ says: TEXT_BY_CHAT_RESULT[now] ?? now, item: name, touches: [provider(name)] })),
 };

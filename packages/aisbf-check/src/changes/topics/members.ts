@@ -1,4 +1,8 @@
-/** Detects changes between runs in which components exist, whether they respond, and how they are reached. Each topic reads and compares one property. */
+/**
+ * Detects changes between runs in which components (nodes, balancer, stores) exist, whether they respond, and how they are reached.
+ * Each `Topic` reads one property from a run as sightings (the values of one component), and compares the values of 2 runs.
+ * A change is reported as a sentence: the component, then `says`, then `item`. `touches` lists other components that it affects.
+ */
 
 import { countBy, mapValues, sumBy } from 'es-toolkit';
 import { addressOf } from '../../cluster-file/addresses.js';
@@ -24,7 +28,7 @@ function describeDeclarationChange({ was, now }: Entry): string {
   return was === undefined ? 'is new in the cluster file' : `is ${now} in the cluster file (was ${was})`;
 }
 
-/** If more nodes than this have a new address, they share one line. Pods get a new address at every rollout. */
+/** If more nodes than this have a new address, the addresses are left out so that the nodes share one line. Pods move at every rollout. */
 const MAX_ADDRESSES = 2;
 
 const hasMoved = ({ was, now }: Entry): boolean => was !== undefined && now !== undefined;
@@ -36,10 +40,10 @@ const declaredNodes: Topic = {
   ],
   compare(was, now) {
     const entries = differingEntries(was, now);
-    const isFolded = entries.filter(hasMoved).length > MAX_ADDRESSES;
+    const omitAddresses = entries.filter(hasMoved).length > MAX_ADDRESSES;
     return entries.map((entry) => ({
       component: node(entry.key),
-      says: isFolded && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
+      says: omitAddresses && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
     }));
   },
 };
@@ -62,16 +66,20 @@ const TEXT_BY_PRESENCE: Values = {
   interrupted: 'refused connections for a part of the run, as in a restart',
 };
 
+/** Returns a key of `TEXT_BY_PRESENCE` for the probes of one component, or undefined if they do not show its state. */
 function presenceIn(probes: readonly Observation[]): string | undefined {
   const errors = probes.flatMap(({ outcome }) => (outcome.kind === 'unanswered' ? outcome.class : []));
-  if (errors.length < probes.length) return errors.includes('refused') ? 'interrupted' : 'up';
-  return errors.length > 0 && errors.every((error) => UNREACHABLE_ERRORS.includes(error)) ? 'down' : undefined;
+  const hasResponded = errors.length < probes.length;
+  if (hasResponded) return errors.includes('refused') ? 'interrupted' : 'up';
+  const isUnreachable = errors.length > 0 && errors.every((error) => UNREACHABLE_ERRORS.includes(error));
+  return isUnreachable ? 'down' : undefined;
 }
 
 const presence: Topic = {
   id: 'presence',
   read: (view) =>
     probesBy(view, targetOf).flatMap(({ component, probes }) =>
+      // The background monitor of Redis (`isWatch`) has a result even if Redis is down.
       singleSighting(component, presenceIn(probes.filter((probe) => !isWatch(probe)))),
     ),
   compare: compareSingleValue((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
@@ -92,11 +100,12 @@ export const processes: Topic = {
   compare: () => [{ says: 'restarted, or another process has its address' }],
 };
 
-/** An upstream with 1 request in 200, such as a canary, appears in only some runs. A change is reported only if chance is less likely than this. */
+/** A rarely used upstream appears in only some runs. It is reported as new or gone only if the probability of a coincidence is below this. */
 const MAX_CHANCE = 0.0005;
 
 const totalOf = (counts: Values): number => sumBy(Object.values(counts), Number);
 
+/** The number of requests that the balancer forwarded to each upstream server. */
 const upstreams: Topic = {
   id: 'upstreams',
   read(view) {
@@ -109,8 +118,10 @@ const upstreams: Topic = {
     const [totalBefore, total] = [totalOf(before), totalOf(after)];
     return differingEntries(before, after).flatMap(({ key, was, now }) => {
       if (was !== undefined && now !== undefined) return [];
-      // This is the probability that all requests to this upstream fall into one of the 2 runs by chance.
-      const chance = ((now === undefined ? totalBefore : total) / (totalBefore + total)) ** Number(was ?? now);
+      const totalOfRunWithUpstream = now === undefined ? totalBefore : total;
+      const requestsToUpstream = Number(was ?? now);
+      // This is the probability that all requests to this upstream fall into that one run by chance.
+      const chance = (totalOfRunWithUpstream / (totalBefore + total)) ** requestsToUpstream;
       const says = `${now === undefined ? 'no longer' : 'now'} sends requests to`;
       return chance < MAX_CHANCE
         ? { says, item: `${key} (${now ?? 0} of ${total}, was ${was ?? 0} of ${totalBefore})`, touches: [node(key)] }
@@ -119,6 +130,7 @@ const upstreams: Topic = {
   },
 };
 
+/** Returns an empty sighting for each node or balancer (`entry`) with a plain HTTP URL, so that a switch to or from TLS is a change. */
 const withoutTls = ({ nodes, entry }: Cluster): readonly Sighting[] =>
   [...nodes.map(({ id, url }) => ({ component: node(id), url })), { component: BALANCER, url: entry?.url }]
     .filter(({ url }) => url?.startsWith('http:'))
@@ -128,11 +140,12 @@ const certificates: Topic = {
   id: 'certificate',
   read: ({ record, ctx }) => [
     ...withoutTls(ctx.cluster),
-    ...record.observations.flatMap(({ question, outcome }) => {
-      const component = targetOf(question);
+    ...record.observations.flatMap(({ question: request, outcome }) => {
+      const component = targetOf(request);
       const [leaf] = outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer.chain : [];
       if (component === undefined || leaf === undefined) return [];
-      return { component, values: { fingerprint: leaf.fingerprint, issuer: leaf.issuer, until: leaf.validTo.slice(0, 10) } };
+      const expiryDate = leaf.validTo.slice(0, 'YYYY-MM-DD'.length);
+      return { component, values: { fingerprint: leaf.fingerprint, issuer: leaf.issuer, until: expiryDate } };
     }),
   ],
   compare(was, now) {

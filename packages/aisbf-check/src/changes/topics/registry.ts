@@ -6,7 +6,10 @@ import { settingTopics } from './settings.js';
 import { speed } from './speed.js';
 import { storeTopics } from './stores.js';
 
-/** All properties of a cluster that are compared between runs. Causes come before their effects, because a finding shows only its first changes. */
+/**
+ * All topics: the properties of a cluster that are compared between runs. Reports list changes in this order and may show only the first
+ * few, so likely causes (a node is gone) come before their effects (responses are slower).
+ */
 export const allTopics: readonly Topic[] = [
   ...memberTopics,
   ...storeTopics,

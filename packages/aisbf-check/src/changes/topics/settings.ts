@@ -1,4 +1,8 @@
-/** Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their effect. */
+/**
+ * Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their effect.
+ * Each `Topic` reads one setting and compares its values in 2 runs. A change is reported as a sentence: the component (such as a node),
+ * then `says`, then `item`. `touches` lists other components that the change affects.
+ */
 
 import { casesOf, count, failedWith, passed, type ResultCode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -7,15 +11,15 @@ import { BALANCER, compareSingleValue, identity, MYSQL, node, REDIS, setting, si
 
 type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
-/** Builds a reader that takes one value for each node from the results of one part of a check. */
+/** Builds a reader that takes one value for each node from the test cases of a check. `part` selects a subtest, if the check has several. */
 const fromResults =
-  (check: string, part: string | undefined, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
+  ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
-    casesOf(view, check).flatMap((result) =>
-      result.cell.node === undefined || result.cell.part !== part
-        ? []
-        : singleSighting(node(result.cell.node), valueIn(result, view), nameIn?.(result, view)),
-    );
+    casesOf(view, check).flatMap((result) => {
+      const { cell: testCase } = result;
+      if (testCase.node === undefined || testCase.part !== part) return [];
+      return singleSighting(node(testCase.node), valueIn(result, view), nameIn?.(result, view));
+    });
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
 const yesUnless =
@@ -30,15 +34,17 @@ const compareYesOrNo = (words: string, ...touches: readonly Suspect[]) =>
 
 const database: Topic = {
   id: 'database-use',
-  read: fromResults('shared-database', undefined, yesUnless('token-unknown', 'row-not-seen')),
+  read: fromResults({ check: 'shared-database' }, yesUnless('token-unknown', 'row-not-seen')),
   compare: compareYesOrNo('uses the shared database', MYSQL),
 };
 
 const prefix: Topic = {
   id: 'cache-prefix',
-  read: fromResults('shared-cache', 'write', (result, { ctx }) => {
+  read: fromResults({ check: 'shared-cache', part: 'write' }, (result, { ctx }) => {
     if (failedWith(result, 'key-nowhere')) return 'nowhere in the shared Redis';
-    const found = text(result, 'foundUnder') ?? (count(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix);
+    // The result names the prefix only if it is unexpected. Otherwise, a TTL shows that the key was found under the declared prefix.
+    const declaredPrefix = count(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix;
+    const found = text(result, 'foundUnder') ?? declaredPrefix;
     return found === undefined ? undefined : `under "${found}"`;
   }),
   compare: compareSingleValue((now, was) => ({
@@ -52,7 +58,10 @@ const MAX_AGE_SECONDS = 60;
 
 const ttl: Topic = {
   id: 'cache-ttl',
-  read: fromResults('shared-cache', 'write', (result) => (count(result, 'ttl') > 0 ? String(count(result, 'ttl')) : undefined)),
+  read: fromResults({ check: 'shared-cache', part: 'write' }, (result) => {
+    const ttlSeconds = count(result, 'ttl');
+    return ttlSeconds > 0 ? String(ttlSeconds) : undefined;
+  }),
   compare: compareSingleValue((now, was) =>
     Math.abs(Number(now) - Number(was)) > MAX_AGE_SECONDS
       ? { says: `keeps responses for about ${roughly(now)} s (was ${roughly(was)} s)`, touches: [setting('response_cache.ttl')] }
@@ -63,25 +72,26 @@ const ttl: Topic = {
 /** Rounds up to 10 s, so that nodes with the same setting share one line. */
 const roughly = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 10;
 
-const neighbours: Topic = {
+/** The Redis key prefixes of the other environments that the cluster file declares. */
+const otherEnvironments: Topic = {
   id: 'neighbour-prefix',
   read: (view) =>
     casesOf(view, 'prefix-isolation').flatMap((result) => {
-      const level = text(result, 'environment');
-      return level === undefined ? [] : singleSighting({ factor: 'environment', level }, text(result, 'prefix'));
+      const environment = text(result, 'environment');
+      return environment === undefined ? [] : singleSighting({ factor: 'environment', level: environment }, text(result, 'prefix'));
     }),
   compare: compareSingleValue((now, was) => ({ says: `keeps responses under "${now}" (was under "${was}")` })),
 };
 
 const authentication: Topic = {
   id: 'authentication',
-  read: fromResults('identities', 'no-token', yesUnless('let-in')),
+  read: fromResults({ check: 'identities', part: 'no-token' }, yesUnless('let-in')),
   compare: compareYesOrNo('requires a token', setting('auth.enabled')),
 };
 
 const tokens: Topic = {
   id: 'tokens',
-  read: fromResults('identities', 'accepted', yesUnless('refused'), ({ cell }) => cell.identity),
+  read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ cell: testCase }) => testCase.identity),
   compare: compareSingleValue((now, _, name) => ({
     says: `${now === 'yes' ? 'now' : 'no longer'} accepts the token of`,
     item: name,
@@ -91,19 +101,21 @@ const tokens: Topic = {
 
 const sessions: Topic = {
   id: 'sessions',
-  read: fromResults('dashboard-session', 'honoured', yesUnless('session-refused')),
+  read: fromResults({ check: 'dashboard-session', part: 'honoured' }, yesUnless('session-refused')),
   compare: compareYesOrNo('shares dashboard sessions with the other nodes'),
 };
 
-/** The tested size is part of the name, so that results for different sizes are not compared. */
+/** Whether large requests are accepted. Each value is stored under the tested size, so that results for different sizes are not compared. */
 const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
     casesOf(view, 'request-size').flatMap((result) => {
-      const component = result.cell.node === undefined ? BALANCER : node(result.cell.node);
-      return singleSighting(component, yesUnless('size-refused')(result, view), String(view.ctx.cluster.entry?.maxBodyBytes));
+      const { cell: testCase } = result;
+      const component = testCase.node === undefined ? BALANCER : node(testCase.node);
+      const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
+      return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
     }),
   compare: compareYesOrNo('accepts requests of the declared size'),
 };
 
-export const settingTopics = [database, prefix, ttl, neighbours, authentication, tokens, sessions, requestSize];
+export const settingTopics = [database, prefix, ttl, otherEnvironments, authentication, tokens, sessions, requestSize];

@@ -1,3 +1,5 @@
+/** Detects that a component (`Suspect`: a node, the balancer, MySQL or a provider) has become clearly slower or faster between 2 runs. */
+
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
@@ -6,7 +8,9 @@ import { needsTokenLookup } from '../../patterns/series.js';
 import { probesBy, targetOf } from '../sources.js';
 import { provider, type Topic, type Values } from '../topic.js';
 
+/** With fewer responses, a component's latency is not evaluated. */
 const MIN_RESPONSES = 5;
+/** A latency counts as changed only if it differs both by this factor and by this many milliseconds. */
 const MIN_FACTOR = 3;
 const MIN_SHIFT_MS = 200;
 
@@ -15,7 +19,8 @@ function measuredComponent(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return targetOf(request);
   if (request.kind !== 'http') return undefined;
   if (request.method === 'GET') return targetOf(request);
-  return request.to.kind === 'node' && request.factors.provider !== undefined ? provider(request.factors.provider) : undefined;
+  const { provider: providerId } = request.factors;
+  return request.to.kind === 'node' && providerId !== undefined ? provider(providerId) : undefined;
 }
 
 function timeOf({ outcome }: Observation): number | undefined {
@@ -27,20 +32,26 @@ function timeOf({ outcome }: Observation): number | undefined {
 
 /** Returns the latency of a request on a new connection, including the time to connect. */
 function connectTimeOf(probe: Observation): number | undefined {
-  const { question, outcome } = probe;
+  const { question: request, outcome } = probe;
   if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') return outcome.answer.connectMs;
-  return question.kind === 'http' && question.method === 'GET' && question.fresh === true ? timeOf(probe) : undefined;
+  const isGetOnNewConnection = request.kind === 'http' && request.method === 'GET' && request.fresh === true;
+  return isGetOnNewConnection ? timeOf(probe) : undefined;
 }
 
-/** The prefix begins the names of the values, which histories store. Only the first measure that has changed is reported. */
+/**
+ * The 2 latencies that are tracked. `prefix` begins the stored names of their statistics, as in `connect-median`, and `where` is added to
+ * the report. If both have changed, only the first is reported.
+ */
 const MEASURES = [
   { prefix: '', timeOf, where: '' },
   { prefix: 'connect-', timeOf: connectTimeOf, where: ' on a new connection' },
 ] as const;
 
-function valuesOf(view: RunView, probes: readonly Observation[]): Values {
+/** Returns the statistics of each measure: `low` (the 10th percentile), `median` and `count`. */
+function latencyStatistics(view: RunView, probes: readonly Observation[]): Values {
   // Corrects for load on this machine: a process that waits for a CPU half of the time measures twice the latency.
-  const runningShare = 1 - (view.record.ended?.observer?.waitingShare ?? 0);
+  const cpuWaitShare = view.record.ended?.observer?.waitingShare ?? 0;
+  const runningShare = 1 - cpuWaitShare;
   const measured = MEASURES.flatMap(({ prefix, timeOf: measure }) => {
     const times = probes.flatMap((probe) => measure(probe) ?? []).toSorted((a, b) => a - b);
     const quantile = (share: number, scale = 1): number => Math.round(scale * (times[Math.floor(share * times.length)] ?? 0));
@@ -50,11 +61,15 @@ function valuesOf(view: RunView, probes: readonly Observation[]): Values {
   return Object.fromEntries(measured);
 }
 
-/** A user's chat makes several MySQL queries. If MySQL is slow, such chats are ignored, because they would not measure the provider. */
+/**
+ * Returns the function that assigns probes to components in this run. If MySQL is slow, that function ignores users' chats: they make
+ * several MySQL queries, so their latency would not be that of the provider.
+ */
 function componentResolverFor(view: RunView): typeof measuredComponent {
-  const statements = view.record.observations.filter(({ question }) => question.kind === 'sql');
-  const mysql = valuesOf(view, statements);
-  if (!MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS)) return measuredComponent;
+  const statements = view.record.observations.filter(({ question: request }) => request.kind === 'sql');
+  const mysql = latencyStatistics(view, statements);
+  const isMysqlSlow = MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS);
+  if (!isMysqlSlow) return measuredComponent;
   return (request) =>
     request.kind === 'http' && request.chat && needsTokenLookup(request, view.ctx.cluster) ? undefined : measuredComponent(request);
 }
@@ -69,15 +84,15 @@ export const speed: Topic = {
   id: 'speed',
   read: (view) =>
     probesBy(view, componentResolverFor(view))
-      .map(({ component, probes }) => ({ component, values: valuesOf(view, probes) }))
+      .map(({ component, probes }) => ({ component, values: latencyStatistics(view, probes) }))
       .filter(({ values }) => Object.keys(values).length > 0),
   compare(was, now) {
     const shifted = MEASURES.find(({ prefix }) => isClearlySlower(now, was, prefix) || isClearlySlower(was, now, prefix));
     if (shifted === undefined) return [];
-    const [median, count] = [`${shifted.prefix}median`, `${shifted.prefix}count`];
+    const [medianKey, countKey] = [`${shifted.prefix}median`, `${shifted.prefix}count`];
     return [
       {
-        says: `responds in ${now[median]} ms${shifted.where} (was ${was[median]} ms; medians of ${now[count]} and ${was[count]} responses)`,
+        says: `responds in ${now[medianKey]} ms${shifted.where} (was ${was[medianKey]} ms; medians of ${now[countKey]} and ${was[countKey]} responses)`,
       },
     ];
   },

@@ -1,4 +1,7 @@
-/** Detects changes between runs in the settings, schema and uptime of MySQL and Redis. Each topic reads and compares one property. */
+/**
+ * Detects changes between runs in the settings, schema and uptime of MySQL and Redis. Each `Topic` reads one property from a run and
+ * compares its values in 2 runs. A change is reported as the store's name followed by `says`. `touches` lists other affected components.
+ */
 
 import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/database-state/requests.js';
@@ -25,14 +28,20 @@ import {
 const ACCOUNT = setting('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
-export const variablesOf = ({ seen }: RunView, { key }: SqlRequest): Values =>
-  Object.fromEntries((rowsOf(seen.get(key)) ?? []).map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
+/** Returns the result of a `SHOW VARIABLES` or `SHOW STATUS` request of the run, by lower-case name. */
+export function variablesOf({ seen: observationsByKey }: RunView, { key }: SqlRequest): Values {
+  const rows = rowsOf(observationsByKey.get(key)) ?? [];
+  return Object.fromEntries(rows.map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
+}
 
-/** Returns the fields of the last INFO response of Redis. */
-export const infoOf = ({ record }: RunView): Values =>
-  record.observations
-    .map(({ outcome }) => (outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch?.said?.now : undefined))
-    .findLast((info) => info !== undefined) ?? {};
+/** Returns the fields of the last INFO response that the run's background monitor (`watch`) got from Redis. */
+export function infoOf({ record }: RunView): Values {
+  const infos = record.observations.map(({ outcome }) => {
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'redis') return undefined;
+    return outcome.answer.watch?.said?.now;
+  });
+  return infos.findLast((info) => info !== undefined) ?? {};
+}
 
 /** Only settings and states are compared, because counters change all the time. */
 const REDIS_FIELDS = [
@@ -55,17 +64,21 @@ const variables: Topic = {
   compare: compareFields,
 };
 
+/** Detects a restart of MySQL. The stored `value` is its uptime in seconds. */
 const mysqlServer: Topic = {
   id: 'mysql-server',
   read(view) {
     const request = connectionsRequest('first');
-    const [value, at] = [variablesOf(view, request)['uptime'], view.seen.get(request.key)?.at];
-    if (value === undefined || at === undefined) return [];
-    return [{ component: MYSQL, values: { value, startedAt: String(Math.round(Date.parse(at) / 1000) - Number(value)) } }];
+    const { seen: observationsByKey } = view;
+    const uptime = variablesOf(view, request)['uptime'];
+    const readAt = observationsByKey.get(request.key)?.at;
+    if (uptime === undefined || readAt === undefined) return [];
+    const startedAtSeconds = Math.round(Date.parse(readAt) / 1000) - Number(uptime);
+    return [{ component: MYSQL, values: { value: uptime, startedAt: String(startedAtSeconds) } }];
   },
   compare(was, now) {
     const rise = (field: string): number => Number(now[field]) - Number(was[field]);
-    // A server that restarts every day may have a higher uptime than in the run before.
+    // The uptime can be higher than in the run before despite a restart, so the start time is compared too.
     return rise('value') < 0 || rise('startedAt') > MAX_DRIFT_SECONDS ? [RESTARTED] : [];
   },
 };
@@ -76,14 +89,17 @@ const redisServer: Topic = {
   compare: () => [RESTARTED],
 };
 
-/** Columns are compared per table, because the contract of another AISBF release reads other tables. */
+/** The columns are stored for each table separately, because runs against different AISBF releases read different tables. */
 const columns: Topic = {
   id: 'schema',
   read: ({ record }) =>
     record.observations.flatMap((probe) => {
-      const [{ question }, rows] = [probe, rowsOf(probe)];
-      if (question.kind !== 'sql' || rows === undefined || !question.sql.includes('AS c FROM information_schema.columns')) return [];
-      return question.params.map((table) => ({
+      const { question: request } = probe;
+      const rows = rowsOf(probe);
+      if (request.kind !== 'sql' || rows === undefined) return [];
+      // The query for the columns takes table names as parameters, and returns rows of table (`t`) and column (`c`).
+      if (!request.sql.includes('AS c FROM information_schema.columns')) return [];
+      return request.params.map((table) => ({
         component: MYSQL,
         name: String(table),
         values: setOf(rows.filter(({ t }) => t === table).map(({ t, c }) => `${t}.${c}`)),
@@ -101,11 +117,13 @@ const visibleSchemas: Topic = {
   compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [ACCOUNT] })),
 };
 
+/** Whether MySQL accepts the account that the nodes log in with. */
 const nodesAccount: Topic = {
   id: 'nodes-account',
   read: ({ record }) =>
-    record.observations.flatMap(({ question, outcome }) => {
-      if (question.kind !== 'sql' || question.account !== 'nodes' || outcome.kind === 'withheld') return [];
+    record.observations.flatMap(({ question: request, outcome }) => {
+      const wasSkipped = outcome.kind === 'withheld';
+      if (request.kind !== 'sql' || request.account !== 'nodes' || wasSkipped) return [];
       if (outcome.kind === 'answered') return singleSighting(MYSQL, 'accepts');
       if (outcome.class === 'store-connection-limit') return singleSighting(MYSQL, 'has no connection left for');
       return outcome.class === 'store-rejected' ? singleSighting(MYSQL, 'rejects') : [];
@@ -116,6 +134,7 @@ const nodesAccount: Topic = {
 const disabledProviders: Topic = {
   id: 'disabled-providers',
   read(view) {
+    // Providers that are disabled for all users have no `user_id`. Without that inventory, the `enabled` flag of each provider is used.
     const ids =
       inventoryOf(view, 'disabled-providers')?.flatMap(({ user_id, provider_id }) => (user_id ? [] : String(provider_id))) ??
       inventoryOf(view, 'providers')?.flatMap(({ name, enabled }) => (Number(enabled) === 1 ? [] : String(name)));

@@ -1,3 +1,8 @@
+/**
+ * Builds the access matrix: every kind of caller combined with every class of endpoints, and the request (probe) that tests each pair.
+ * The contract, which describes the AISBF release under test, says whether a node must accept or reject that request.
+ */
+
 import type { Identity } from '../../cluster-file/cluster.js';
 import { type AccessRule, accessRule, type Caller, type EndpointClass } from '../../contracts/access.js';
 import type { Bearer, HttpRequest } from '../../model/probe-request.js';
@@ -15,7 +20,7 @@ export interface Client {
 const WITHOUT_TOKEN: Client = { caller: 'nobody', bearer: asNobody };
 const WITH_WRONG_TOKEN: Client = { caller: 'stranger', bearer: { kind: 'wrong' } };
 
-/** The prefix of the test case's `part` for callers that are not declared identities. */
+/** A test case is labelled with a `part`, such as `no-token-global`. These prefixes mark the callers that are not declared identities. */
 const PART_PREFIXES = { nobody: 'no-token', stranger: 'wrong-token' } as const;
 
 const asClient = (identity: Identity): Client => ({ caller: identity.kind, bearer: asIdentity(identity.id), identity });
@@ -26,6 +31,7 @@ const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identi
 export const partOf = ({ caller }: Client, endpoint: EndpointClass): string =>
   caller === 'nobody' || caller === 'stranger' ? `${PART_PREFIXES[caller]}-${endpoint}` : endpoint;
 
+/** `global` endpoints belong to no user. `own` ones have the caller's username in their path, and `user` and `another` ones someone else's. */
 const ENDPOINT_CLASSES: readonly EndpointClass[] = [
   'global',
   'global-chat',
@@ -60,7 +66,8 @@ function accessFor(ctx: CheckContext, client: Client, endpoint: EndpointClass): 
   const rule = accessRule(ctx.contract.access, client.caller, endpoint, client.identity?.scope);
   const name = isGlobal(endpoint) ? undefined : usernameFor(ctx, client, endpoint);
   if (rule === undefined) return undefined;
-  return name === undefined && !isGlobal(endpoint) ? undefined : { client, endpoint, rule, name };
+  const lacksUsername = !isGlobal(endpoint) && name === undefined;
+  return lacksUsername ? undefined : { client, endpoint, rule, name };
 }
 
 function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Access): HttpRequest {
@@ -80,7 +87,8 @@ const isNeededFirst = ({ client, endpoint }: Access): boolean =>
 /** Returns the probe for an entry. Probes that should be rejected are sent last, because they may trigger brute-force protection. */
 export function accessProbe(ctx: CheckContext, node: string, access: Access): HttpRequest {
   const probe = probeOf(ctx, node, access);
-  return access.rule.refusal === undefined || isNeededFirst(access) ? probe : { ...probe, afterChats: true };
+  const shouldBeAccepted = access.rule.refusal === undefined;
+  return shouldBeAccepted || isNeededFirst(access) ? probe : { ...probe, afterChats: true };
 }
 
 /** Returns every entry that the contract has a rule for and that the cluster file has the users for. */
@@ -92,7 +100,7 @@ export function accessOf(ctx: CheckContext, identity: string | undefined, part: 
   const known = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
   const candidates = known === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(known)];
   for (const client of candidates) {
-    const endpoint = ENDPOINT_CLASSES.find((one) => partOf(client, one) === part);
+    const endpoint = ENDPOINT_CLASSES.find((endpointClass) => partOf(client, endpointClass) === part);
     if (endpoint !== undefined) return accessFor(ctx, client, endpoint);
   }
   return undefined;

@@ -10,7 +10,7 @@ const CHECK = 'auth-matrix';
 
 /**
  * Calls each class of endpoints on each node as each declared identity, without a token and with a made-up token. Compares the responses
- * with the access rules of the AISBF release (its contract). `cells` returns the test cases.
+ * with the access rules of the AISBF release (its contract).
  */
 export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   id: CHECK,
@@ -22,7 +22,9 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
+  // The check only reads, so one empty set of permissions is enough.
   needs: () => [[]],
+  // Lists the test cases: one for each node, caller and class of endpoints. `part` encodes the class, and the caller if it has no identity.
   cells: (ctx) => {
     const pairs = accessMatrix(ctx).map(({ client, endpoint }) => ({
       ...(client.identity === undefined ? {} : { identity: client.identity.id }),
@@ -31,10 +33,10 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
     return probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ check: CHECK, node: id, ...pair })));
   },
   worstCase: () => ({ requests: 2, completions: 0 }),
+  // Evaluates one test case. The generator yields the requests that the runner must send.
   *judge({ node = '', identity, part }, ctx) {
     const access = accessOf(ctx, identity, part);
-    return access === undefined
-      ? needMissing('a contract that says', `the contract has no access rule for ${part}`)
-      : yield* judgeAccess(ctx, node, access);
+    if (access === undefined) return needMissing('a contract that says', `the contract has no access rule for ${part}`);
+    return yield* judgeAccess(ctx, node, access);
   },
 });

@@ -1,3 +1,8 @@
+/**
+ * Evaluates one test case of `auth-matrix` against the contract, which describes how the AISBF release behaves.
+ * A `Judging` generator yields requests for the runner to send, and is resumed with their responses.
+ */
+
 import { meetsAccess, showsAccessGranted } from '../../contracts/access.js';
 import type { ResponseView } from '../../contracts/contract.js';
 import { refusalText } from '../../contracts/refusals.js';
@@ -13,9 +18,9 @@ import { type Access, accessProbe } from './access.js';
 import type { AuthMatrixKind } from './kind.js';
 
 /** True for a node's generic 500 page. A bug in released versions returns it for every chat of a user who has an account tier. */
-const isBareError = (view: ResponseView): boolean => view.status === 500 && view.body.trim() === 'Internal Server Error';
+const isGenericServerError = (view: ResponseView): boolean => view.status === 500 && view.body.trim() === 'Internal Server Error';
 
-/** Reads the caller's account tier from MySQL, if this release fails on tiers. */
+/** Reads the caller's account tier from MySQL, with the key of the query as evidence. It does so only for releases with the tier bug. */
 function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string> | undefined> {
   const inventory = ctx.contract.inventoryQueries.find(({ id }) => id === 'users');
   if (!ctx.contract.quirks.has('tier-fails') || inventory === undefined || ctx.cluster.mysql === undefined) return undefined;
@@ -35,10 +40,11 @@ const callerName = ({ client: { caller, identity } }: Access): string =>
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
-  const { view, reading } = yield* sendUnlessRateLimited(request);
+  const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
   const { status } = view;
   const evidence = [request.key];
-  const { refusal } = reading;
+  // `refusal` is the reason for which the node rejected the caller. `rule.refusal` is the reason that the contract prescribes, if any.
+  const { refusal } = interpretation;
   const refusalSuffix = refusal === undefined ? '' : ` ${refusalText(refusal)}`;
   const summary = `${node} responds to ${callerName(access)} with ${status}${refusalSuffix} at ${request.method} ${request.path}`;
   const kind = client.identity?.kind;
@@ -48,12 +54,13 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
     const wanted = rule.refusal ?? 'let in';
     const isTokenUnknown = refusal === 'unknown-token' && client.identity !== undefined;
     const actual = isTokenUnknown ? `${node} does not know ${callerName(access)}'s token (${status} ${refusalText(refusal)})` : summary;
-    const expected = `a healthy node responds with ${rule.status}${rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`}`;
+    const expectedRefusalSuffix = rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`;
+    const expected = `a healthy node responds with ${rule.status}${expectedRefusalSuffix}`;
     return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted });
   }
   if (rule.refusal !== undefined && showsAccessGranted(endpoint, view))
     return fail('let-in', `${summary}: the node accepts it and must reject it`, evidence, data);
-  if (endpoint === 'own-chat' && isBareError(view)) {
+  if (endpoint === 'own-chat' && isGenericServerError(view)) {
     const tier = yield* tierOf(ctx, access);
     if (tier === undefined) return fail('internal-error', `${summary}: the node fails before it looks at the request`, evidence, data);
     const reason = `${summary}: it has the tier ${tier.value}, on which ${ctx.contract.release} fails`;

@@ -15,13 +15,14 @@ import { judgeReach } from './reach.js';
 import { judgeResponses } from './responses.js';
 
 const CHECK = 'balancer-parity';
+/** The cluster file and the test cases call the balancer the `entry`, because clients enter the cluster there. */
 const entry = 'balancer' as const;
 const ROOT_BLOCKED_REASON = 'the balancer does not forward GET /, and no identity is declared whose chats could be sent instead';
 const EMPTY_CHAT_BLOCKED_REASON = 'the balancer does not forward GET /, and rejects an empty chat itself: only completions reach the nodes';
 
 /**
- * Sends many `GET /` requests through the balancer and compares them with the same requests to each node. One test case per node (`reach`)
- * tests that the node gets traffic, and one more (`answers`) evaluates the balancer's responses.
+ * Sends many `GET /` ("root") requests through the balancer and compares them with the same requests to each node.
+ * The `judge` generator evaluates one test case; it yields the requests that the runner must send.
  */
 export const balancerParity: Check<BalancerParityKind> = defineCheck({
   id: CHECK,
@@ -33,11 +34,14 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     if (cluster.entry === undefined) return noneDeclared('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
+  // The check needs no permissions.
   needs: () => [[]],
+  // Lists the test cases: one per node tests that the node gets traffic (`reach`), and one evaluates the balancer's responses (`answers`).
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, entry, part: 'reach' })),
     { check: CHECK, entry, part: 'answers' },
   ],
+  // All test cases use the same requests, so the plan counts them once.
   sharesCost: () => 'all',
   worstCase(_testCase, ctx) {
     const direct = probedNodes(ctx.cluster).reduce(
@@ -49,8 +53,10 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   },
   *judge({ node }, ctx) {
     const traffic = yield* rootTraffic(ctx, undefined);
+    // `closedRoot` is set if the balancer blocks `GET /`. Chats without messages are sent instead, which needs a declared user.
     if (traffic.closedRoot !== undefined && traffic.sent.length === 0)
       return undeclared('user', ROOT_BLOCKED_REASON, [traffic.closedRoot.request.key]);
+    // If the balancer rejects those empty chats itself, they never reach a node.
     if (traffic.closedRoot !== undefined && areValidatedInFront(traffic.sent, traffic.closedRoot))
       return notApplicable(
         'inconclusive',
@@ -59,14 +65,19 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
         { because: 'validates-chats' },
       );
     if (node !== undefined) return yield* judgeReach(ctx, traffic, node);
+
     const result = judgeResponses(ctx, traffic);
     const nodes = probedNodes(ctx.cluster).map(({ id }) => toNode(id));
+    // Tests that the balancer delivers responses intact.
     const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;
     if (traffic.closedRoot !== undefined) return withData(result, { isRootClosed: true });
+    // `withDelayPattern` also examines the other checks' traffic through the balancer for late responses.
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
+    // Some balancers fail only on connections that have been idle.
     const afterPauses = yield* rootsAfterPauses(ctx);
-    const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: originsOf(traffic.prints, afterPauses) });
+    const requestsWithOrigins = originsOf(traffic.prints, afterPauses);
+    const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithOrigins });
     return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
   },
 });

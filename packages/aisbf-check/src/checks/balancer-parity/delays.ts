@@ -1,3 +1,9 @@
+/**
+ * Detects a balancer that delays responses. A read (a request that is not a chat) through the balancer is compared with controls: requests
+ * sent directly to the nodes. `lateAlone` returns the responses that were late while the controls were on time.
+ * The `Judging` generators yield requests for the runner to send.
+ */
+
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -18,7 +24,7 @@ import type { BalancerParityKind } from './kind.js';
 
 type Result = TestResult<BalancerParityKind>;
 
-/** Any node may cause a delay, so every round also probes each node directly as a control. With more nodes that would be too much load. */
+/** Each repetition of a late read also sends a control request to every node. For larger clusters that is too much load, so it is skipped. */
 const MAX_CONTROL_NODES = 8;
 
 const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_CONTROL_NODES ? [] : probedNodes(cluster));
@@ -29,49 +35,61 @@ const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.ser
 
 /** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
 function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
-  const [node, ...otherLateNodes] = new Set(lateAlone(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
-  const [fromNode, others] = partition(samples, (one) => nodeOf(one) === node);
-  if (node === undefined || otherLateNodes.length > 0 || others.length === 0) return delayPatternOf(samples, controls);
+  const lateNodes = new Set(lateAlone(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
+  const [node] = lateNodes;
+  const [fromNode, fromOtherNodes] = partition(samples, (sample) => nodeOf(sample) === node);
+  const isOnlyOneNodeLate = node !== undefined && lateNodes.size === 1 && fromOtherNodes.length > 0;
+  if (!isOnlyOneNodeLate) return delayPatternOf(samples, controls);
   const delay = delayPatternOf(fromNode, controls);
   return delay && { ...delay, node };
 }
 
-/** Tells slow connecting from general slowness: only connecting is slow if a read on an open connection took less than half of `ms`. */
-const classifySlowness = (exchanges: readonly Exchange[], ms: number): 'slow' | 'slow-to-connect' =>
-  exchanges.some(({ request, tookMs }) => request.method === 'GET' && !request.fresh && 2 * tookMs < ms) ? 'slow-to-connect' : 'slow';
+/** Distinguishes slow connecting from general slowness. Only connecting is slow if a read on an open connection took under half the delay. */
+function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
+  const readsOnOpenConnections = exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
+  return readsOnOpenConnections.some(({ tookMs }) => 2 * tookMs < delayMs) ? 'slow-to-connect' : 'slow';
+}
 
 /**
  * Refines a result with all traffic that the run sent through the balancer. It repeats a read that failed or was late to find a pattern,
  * and turns a pass into a failure if the balancer delays responses that the nodes serve in time.
  */
 export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Result> {
-  // Wait an extra turn: the checks that send reads on open connections wait for all other checks themselves.
+  // `afterAll` waits until the other checks are idle. Some of them send their reads only then, so classifying slowness needs a second wait.
   if (result.code === 'too-slow') yield* afterAll();
-  const observations = [...(yield* afterAll()).all()].filter(({ question }) => question.kind === 'http');
-  const all = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
-  const [viaBalancer, direct] = partition(all.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
+  const responses = yield* afterAll();
+  const observations = [...responses.all()].filter(({ question: request }) => request.kind === 'http');
+  const reads = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
+  const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
-  const balanced = observations.filter(({ question }) => question.factors.entry === 'balancer');
-  const { samples = [] } = seriesOf(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer')) ?? {};
+  const balanced = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
+  // A series holds the requests to one target (`site`).
+  const balancerSeries = seriesOf(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer'));
+  const samples = balancerSeries?.samples ?? [];
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
-    yield* repeatFailed(ctx, { kind: 'balancer' }, samples, all);
+    // The repetitions do not change this result. The diagnosis uses them later to find a pattern in the failures.
+    yield* repeatFailed(ctx, { kind: 'balancer' }, samples, reads);
     return result;
   }
   const nodes = controlNodes(ctx).map(({ id }) => toNode(id));
   const slowNodes = slowNodesIn(direct);
+  // A late response from a node that is also slow directly is not the balancer's fault.
   const unexplained = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
   const wasRateLimited = balanced.some(({ admission }) => admission?.limited);
-  const lateRead = nodes.length === 0 || wasRateLimited ? undefined : lateReadIn(unexplained, direct);
-  const delay = lateRead && (yield* repeatLate(ctx, lateRead, nodes, delayIn));
-  if (lateRead === undefined || delay === undefined) return result;
+  if (nodes.length === 0 || wasRateLimited) return result;
+  const lateRead = lateReadIn(unexplained, direct);
+  if (lateRead === undefined) return result;
+  const delay = yield* repeatLate(ctx, lateRead, nodes, delayIn);
+  if (delay === undefined) return result;
   const { pattern, ms, late, detail } = delay;
   // A few pauses may hit the same node by chance. If earlier pauses involved several nodes, no node is named.
   const nodesWithEarlierPauses = new Set(lateAlone(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []));
   const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
   const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
   const evidence = late.map(({ key }) => key);
+  const mayBeSlowToConnect = pattern === 'slow' && !node && lateRead.request.fresh;
   return fail('delayed', reason, evidence, {
-    delay: pattern === 'slow' && !node && lateRead.request.fresh ? classifySlowness(viaBalancer, ms) : pattern,
+    delay: mayBeSlowToConnect ? classifySlowness(viaBalancer, ms) : pattern,
     ms,
     ...omitUndefined({ servedNode: node }),
   });

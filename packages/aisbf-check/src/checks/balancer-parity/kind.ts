@@ -8,11 +8,13 @@ type FailureRate = { readonly failed: number; readonly of: number };
 export interface BalancerParityKind {
   readonly code: 'node-not-reached' | 'unknown-upstream' | 'balancer-failed' | 'too-slow' | 'delayed' | DeliveryKind['code'];
   readonly data: FailureRate & {
-    /** The fastest response time through the balancer, and the time within which every node responds directly. */
+    /** The fastest response time through the balancer, or the length of the delay. */
     readonly ms: number;
+    /** The time within which every node responds directly. */
     readonly directMs: number;
-    /** The pattern of the late responses, and the node that served all of them. */
+    /** The pattern of the late responses. */
     readonly delay: PatternName;
+    /** The node that served all late responses. */
     readonly servedNode: string;
     /** True if the balancer does not forward `GET /`, so that empty chats were sent instead. */
     readonly isRootClosed: boolean;
@@ -22,19 +24,21 @@ export interface BalancerParityKind {
     readonly reached: Readonly<Record<string, number>>;
     /** The `standby` setting of a node that got no request. It is absent if the cluster file does not set it. */
     readonly standby: boolean;
-    /** Upstream names that match no node in the cluster file. Upstreams that are certainly not declared nodes come with request counts. */
+    /** The servers behind the balancer that match no declared node: a list if they may be nodes under other names, otherwise request counts. */
     readonly upstreams: readonly string[] | Readonly<Record<string, number>>;
     /** True if those upstreams return the same listing as the declared nodes. */
     readonly respondAsNodes: boolean;
     /** The failure rate of the same requests when sent directly to the nodes. */
     readonly direct: FailureRate;
-    /** Describes a pattern in which every nth sequential request failed. It is null if there is no such pattern. */
+    /** Set if 1 in `every` of the `of` sequential requests failed, starting at `first`. `chance` is the probability of a coincidence. */
     readonly period: { readonly every: number; readonly first: number; readonly chance: number; readonly of: number } | null;
-    /** The probability of this many failures if the balancer were as reliable as its nodes, and whether that is too low for chance. */
+    /** The probability of this many failures if the balancer were as reliable as its nodes. */
     readonly chance: number;
+    /** True if that probability is so low that the balancer must fail more often than its nodes. */
     readonly excess: boolean;
     /** Failures by status, or by error class where there was no response. */
     readonly statuses: Readonly<Record<string, number>>;
+    /** The failure rate for each serving node. `by: 'effect'` means that the node was recognized by its response, not by a header. */
     readonly byNode: Readonly<Record<string, FailureRate & { readonly by?: 'effect' }>>;
   };
 }

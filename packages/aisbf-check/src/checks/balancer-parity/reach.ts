@@ -1,3 +1,9 @@
+/**
+ * Tests that the balancer forwards traffic to a node. `RootTraffic` holds the `GET /` requests through the balancer (`balanced`) and to each
+ * node (`direct`). The serving node is recognized by the balancer's upstream header (`by: 'header'`) or by a response that only this node
+ * gives (`by: 'effect'`). A response `isForeign` if it matches no node. The `Judging` generators yield requests for the runner to send.
+ */
+
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { oncePer } from '../../model/once.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -14,8 +20,8 @@ import { noTrafficResult, tally } from './tally.js';
 const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
 
 /**
- * Probes as other clients, for a node that got none of this client's requests. A balancer may pin each client to one node by address, header
- * or path, and such affinity is not a fault.
+ * Evaluates a node that got none of this tool's requests, by sending more that look like those of other clients. A balancer may pin each
+ * client to one node by address, header or path, and such affinity is not a fault.
  */
 function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
   const otherClientRequests = yield* freshClients(ctx, undefined);
@@ -63,6 +69,7 @@ const countReachedNodes = oncePer(({ balanced }: RootTraffic) => ({
 
 /** Tests whether the balancer forwards any request to this node. */
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
+  // `unique` holds the nodes whose response differs from all others. `maybeNodes` holds upstream names that may be nodes under another name.
   const { balanced, direct, unique, maybeNodes } = traffic;
   const isHeaderDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
   if (balanced.length === 0 && isHeaderDeclared) return noTrafficResult(traffic);
@@ -84,18 +91,21 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
     const reason = `cannot identify the upstream: the balancer names ${upstreams.join(', ')}, and no node in the cluster file has that name`;
     return undeclared('upstream', reason, evidence, { upstreams });
   }
-  // A cache in the balancer responds like a node but names no upstream. Other clients request URLs that are not cached.
-  const isCached = ({ http, verdict, isForeign }: BalancedRequest) => http?.status === 200 && verdict === undefined && !isForeign;
-  const hasName = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
-  if (!isInferred && balanced.every(isCached) && !balanced.every(hasName) && direct.get(node)?.[0]?.http !== undefined) {
-    const named = (yield* freshClients(ctx, undefined)).filter(hasName);
+  const respondsDirectly = direct.get(node)?.[0]?.http !== undefined;
+  const isNormalResponse = ({ http, verdict: failure, isForeign }: BalancedRequest) =>
+    http?.status === 200 && failure === undefined && !isForeign;
+  const namesUpstream = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
+  // A cache in the balancer responds like a node but names no upstream. The requests of other clients use URLs that are not cached.
+  const mayBeCached = !isInferred && balanced.every(isNormalResponse) && !balanced.every(namesUpstream);
+  if (mayBeCached && respondsDirectly) {
+    const otherClientRequests = yield* freshClients(ctx, undefined);
+    const named = otherClientRequests.filter(namesUpstream);
     if (named.length >= requestsToReachAllNodes(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
   }
   if (!hasUpstreamHeader && !isInferred) return inconclusive('header-missing', 'no response through the balancer names its upstream');
   if (isInferred && balanced.every(({ http, isForeign }) => http === undefined || isForeign))
     return inconclusive('no-node-answered', 'no node responded through the balancer');
-  if (direct.get(node)?.[0]?.http === undefined)
-    return inconclusive('node-does-not-answer', `${node} does not respond directly either`, [nodeRoot(ctx, node).key]);
+  if (!respondsDirectly) return inconclusive('node-does-not-answer', `${node} does not respond directly either`, [nodeRoot(ctx, node).key]);
   // Responses that the balancer generated itself did not reach any node.
   const forwarded = balanced.filter(({ http, isForeign }) =>
     isInferred ? http !== undefined && !isForeign : http?.servedBy !== undefined,

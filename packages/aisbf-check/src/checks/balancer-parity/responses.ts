@@ -1,3 +1,8 @@
+/**
+ * Evaluates the balancer's responses to `GET /`. `RootTraffic` holds the requests through the balancer (`balanced`) and to each node
+ * (`direct`). A request has a `verdict` (a test result) only if it failed, and `isForeign` if its response matches that of no node.
+ */
+
 import type { TestResult } from '../../model/test-result.js';
 import { FEWEST_SLOW, slownessOf } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
@@ -10,6 +15,7 @@ import { compareWithNodes, rateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult, tally } from './tally.js';
 
+/** Returns the HTTP status or, without a response, the class of the error. */
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
   http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
 
@@ -19,7 +25,9 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
     names.map((name) => {
       const requests = balanced.filter(({ served }) => served?.node === name);
       const { failed, of } = rateOf(requests);
-      return [name, { failed, of, ...(requests.some(({ served }) => served?.by === 'effect') ? { by: 'effect' as const } : {}) }];
+      // `effect` means that the node was recognized by the content of its response, not by a header.
+      const isInferred = requests.some(({ served }) => served?.by === 'effect');
+      return [name, isInferred ? { failed, of, by: 'effect' as const } : { failed, of }];
     }),
   );
 }
@@ -31,7 +39,9 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
 function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly string[] {
   const named = balanced.flatMap(({ http }) => {
     const { raw, node } = http?.servedBy ?? {};
-    return raw === undefined || node !== undefined || maybeNodes.has(raw) ? [] : [raw];
+    // `raw` is the name in the header. `maybeNodes` holds the names that may belong to declared nodes.
+    const isUnknown = raw !== undefined && node === undefined && !maybeNodes.has(raw);
+    return isUnknown ? [raw] : [];
   });
   const successful = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
   const foreign = successful.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
@@ -43,10 +53,11 @@ function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: n
   const spansOf = (sent: readonly RootRequest[]) =>
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
   const balancerSpans = spansOf(balanced);
-  const slow = [...direct.values()].flatMap((sent) => slownessOf(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
-  return slow[0] && slow.length === direct.size
-    ? { ms: slow[0].ms, directMs: Math.max(...slow.map(({ othersMs }) => othersMs)) }
-    : undefined;
+  // Has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
+  const comparisons = [...direct.values()].flatMap((sent) => slownessOf(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
+  const [first] = comparisons;
+  if (first === undefined || comparisons.length !== direct.size) return undefined;
+  return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
 }
 
 /** True if there are enough responses from more than one node, so that a common delay cannot be due to a single link. */
@@ -59,20 +70,21 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
   const { failed, of } = rateOf(balanced);
-  const unanswered = balanced.find(({ http }) => http === undefined)?.verdict;
-  if (unanswered !== undefined && balanced.every(({ http }) => http === undefined))
-    return withData<BalancerParityKind>(unanswered, { failed, of });
-  const { words, data: comparison } = compareWithNodes(ctx, traffic);
+  const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
+  if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
+    return withData<BalancerParityKind>(connectionFailure, { failed, of });
+  const { words: comparisonText, data: comparison } = compareWithNodes(ctx, traffic);
   const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
   const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
   const upstreams = tally(unknownUpstreams(traffic));
   const names = Object.keys(upstreams);
   if (names.length > 0) {
-    const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${words})`;
+    const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${comparisonText})`;
     const reason = `the balancer sends requests to ${names.join(', ')}, which is not in the cluster file${failures}`;
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
-  if (failed > 0) return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${words})`, evidence, data);
+  if (failed > 0)
+    return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${comparisonText})`, evidence, data);
   const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
   const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? laterThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {

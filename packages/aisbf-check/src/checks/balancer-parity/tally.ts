@@ -1,3 +1,5 @@
+/** Small helpers that the test cases of the `balancer-parity` check share. */
+
 import type { ProbeResult } from '../../model/test-result.js';
 import { notEvaluated, worst } from '../core/results.js';
 import type { RootTraffic } from '../scenarios/root-traffic.js';
@@ -9,7 +11,8 @@ export function tally(values: readonly string[]): Readonly<Record<string, number
   return Object.fromEntries(counts);
 }
 
-/** Returns the result that explains why no request through the balancer has a usable outcome. */
-export const noTrafficResult = ({ sent }: RootTraffic): ProbeResult =>
-  worst(sent.flatMap(({ verdict }) => verdict ?? [])) ??
-  notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });
+/** Returns the test result for a run in which no request through the balancer was usable: the worst result among them, or else "skipped". */
+export function noTrafficResult({ sent }: RootTraffic): ProbeResult {
+  const results = sent.flatMap(({ verdict: result }) => result ?? []);
+  return worst(results) ?? notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });
+}

@@ -1,3 +1,8 @@
+/**
+ * Estimates the offset of a remote clock from the times in its responses. The server read its clock at some point between request and
+ * response, so each response gives a lower and an upper bound.
+ */
+
 import type { HttpResponse, Observation } from '../../model/observation.js';
 
 /**
@@ -15,8 +20,8 @@ export interface Bounds {
   readonly low: number;
   readonly high: number;
   /**
-   * An upper bound that holds even if the server's event loop was blocked. After a minute's stall, a server sends a Date that is a minute
-   * old until its next tick. The bound is infinite if nothing shows when the Date was refreshed.
+   * An upper bound that holds even if the Date header was stale. After its event loop was blocked for a minute, a server briefly sends
+   * a Date that is a minute old. The bound is infinite if nothing shows when the Date was refreshed.
    */
   readonly sureHigh: number;
 }
@@ -42,15 +47,17 @@ function readingOf(observation: Observation): Reading | undefined {
   if (observation.outcome.kind !== 'answered') return undefined;
   const { answer: response } = observation.outcome;
   if (response.kind === 'http') return readDateHeader(response, observation);
-  const reportedMs =
-    response.kind === 'redis' ? response.timeMs : response.kind === 'sql' ? Number(response.rows[0]?.['ms'] ?? Number.NaN) : undefined;
+  let reportedMs: number | undefined;
+  if (response.kind === 'redis') reportedMs = response.timeMs;
+  if (response.kind === 'sql') reportedMs = Number(response.rows[0]?.['ms'] ?? Number.NaN);
   if (reportedMs === undefined || !Number.isFinite(reportedMs)) return undefined;
   return { reportedMs, lag: STORE_LAG_MS, from: observation.atMs, to: observation.atMs + observation.durationMs, isLive: true };
 }
 
-/** Returns {@link Bounds.sureHigh} for one reading. A Date that has advanced since an earlier request was refreshed after that request. */
+/** Returns {@link Bounds.sureHigh} for one reading. */
 function sureHighOf(reading: Reading, all: readonly Reading[]): number {
   if (reading.isLive) return reading.reportedMs + reading.lag - reading.from;
+  // If an earlier request got an older Date, the server refreshed its Date after that request was sent.
   const earlierSends = all.filter(({ reportedMs, from }) => reportedMs < reading.reportedMs && from < reading.from).map(({ from }) => from);
   return earlierSends.length === 0 ? Number.POSITIVE_INFINITY : reading.reportedMs + DATE_RESOLUTION_MS - Math.max(...earlierSends);
 }

@@ -1,3 +1,5 @@
+/** The `clock-skew` check. It has one test case for each clock. Its `Judging` generators yield requests for the runner to send. */
+
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
@@ -14,13 +16,13 @@ import { compareClock } from './comparison.js';
 export interface ClockSkewKind {
   readonly code: 'clock-skewed';
   readonly data: {
-    /** Bounds of how far the clock is ahead of the first clock in `against`. */
+    /** Bounds of how far the tested clock is ahead of the first clock in `against`. */
     readonly skewMs: { readonly low: number; readonly high: number };
-    /** The clocks that it differs from. */
+    /** The clocks that the tested clock differs from. */
     readonly against: readonly string[];
     /** The largest accepted skew, in milliseconds. */
     readonly max: number;
-    /** True if as many clocks agree with it as differ from it, so that either side may be wrong. */
+    /** True if as many clocks agree with the tested clock as differ from it, so that either side may be wrong. */
     readonly tie: boolean;
     /** How far the clock of this machine was adjusted while the clocks were read. */
     readonly setMs: number;
@@ -29,6 +31,7 @@ export interface ClockSkewKind {
 
 const CHECK = 'clock-skew';
 
+/** Returns the clock that a test case is about. The test case names a node in `node`, and Redis or MySQL in `part`. */
 const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
   clocksOf(ctx).find(({ kind, name }) =>
     kind === 'node' ? name === testCase.node : testCase.node === undefined && name === testCase.part,
@@ -38,6 +41,7 @@ const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
 function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
   const request = clockRequest(ctx, clock, 0);
   if (request.kind === 'http') {
+    // `answered` ends the test case itself if no response arrives.
     yield* answered(request);
     return;
   }
@@ -49,6 +53,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
   yield* readFirst(ctx, clock);
   const { own: measured, others, ownClockSetMs } = yield* compareClock(ctx, clock);
   const { name } = clock;
+  // The evidence of a result is the list of request keys that it is based on.
   const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
   if (measured?.bounds === undefined)
     return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
@@ -64,7 +69,8 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
   const [first] = skewed;
   if (first !== undefined && skewed.length * 2 >= others.length) {
     const against = skewed.map((other) => other.name);
-    const seconds = Math.round((first.skew.low + first.skew.high) / 2000);
+    const midpointMs = (first.skew.low + first.skew.high) / 2;
+    const seconds = Math.round(midpointMs / 1000);
     const reason = `${name} is ${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'} ${against.join(', ')}; ${max} ms are accepted`;
     return fail('clock-skewed', reason, evidence, {
       skewMs: { low: Math.round(first.skew.low), high: Math.round(first.skew.high) },
@@ -96,7 +102,9 @@ export const clockSkew: Check<ClockSkewKind> = defineCheck({
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return clocksOf(ctx).length < 2 ? 'there is only one clock' : undefined;
   },
+  // The check needs no permissions.
   needs: () => [[]],
+  // Lists the test cases.
   cells: (ctx) => clocksOf(ctx).map(({ kind, name }) => (kind === 'node' ? { check: CHECK, node: name } : { check: CHECK, part: name })),
   worstCase: () => ({ requests: MAX_CLOCK_REQUESTS, completions: 0 }),
   *judge(testCase, ctx) {

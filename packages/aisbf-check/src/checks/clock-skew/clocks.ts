@@ -1,3 +1,5 @@
+/** Lists the clocks of a cluster and builds the requests (probes) that read them. A node's time comes from its HTTP Date header. */
+
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -10,6 +12,7 @@ import { sqlRequest } from '../probes/sql.js';
 const MAX_READINGS = 3;
 /** A node that seems to be behind gets this many more readings, each delayed until the server must have refreshed its Date header. */
 const LATE_READINGS = 2;
+/** Servers refresh their Date header once a second, so this pause includes a refresh. */
 const DATE_REFRESH_MS = 1_250;
 /** The maximum number of requests for one clock. */
 export const MAX_CLOCK_REQUESTS = MAX_READINGS + LATE_READINGS;
@@ -29,12 +32,12 @@ export const clocksOf = oncePer(({ cluster }: CheckContext): readonly Clock[] =>
 
 /** The query uses UTC, because local times are ambiguous in the hour when daylight saving time ends. */
 const NOW_SQL = "SELECT CAST(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000 AS CHAR) AS ms";
-/** The probe's key is derived from this earlier query, so that stored records still match. */
+/** Stored run records identify a probe by a key. The key is still derived from this former query (passed as `asks`), so that old records match. */
 const NOW_KEY_QUERY = { sql: 'SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) AS CHAR) AS ms', params: [] };
 
 export type ClockRequest = HttpRequest | RedisRequest | SqlRequest;
 
-/** Returns the probe for the nth reading of a clock. Other checks send a node's first probe too, so it costs nothing extra. */
+/** Returns the probe for the nth reading of a clock, counted from 0. A node's first probe is a plain `GET /`, which other checks send anyway. */
 export function clockRequest(ctx: CheckContext, { kind, name }: Clock, nth: number): ClockRequest {
   const keySuffix = nth === 0 ? {} : { nth };
   if (kind === 'redis') return redisRequest({ name: 'time' }, nth);

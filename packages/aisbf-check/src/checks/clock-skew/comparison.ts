@@ -26,31 +26,36 @@ const comparisons = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): r
     other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(bounds, other.bounds) }],
   );
 
-/** True if the bounds are too wide to decide, so that another reading helps. */
+/** True if the bounds of the skew are too wide to say whether it exceeds `max` milliseconds, so that another reading helps. */
 const isUndecided = ({ skew }: Comparison, max: number): boolean => !seeminglyApart(skew, max) && !surelyTogether(skew, max);
 
-/** True if the clock appears to be behind, but its timestamp may just be stale. */
+/** True if the clock appears to be behind (`high`), but not once a stale timestamp is allowed for (`sureHigh`). */
 const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
 
 const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
 
 /**
- * Compares a clock with all others, and reads it again while that can change the outcome. Other test cases do the same for their clocks,
- * so this returns only after a turn without any new reading.
+ * Compares a clock with all others, and reads it again while that can change the outcome. The generator yields requests for the runner
+ * to send. Other test cases read their clocks concurrently, so the loop ends only after a turn in which no clock got a new reading.
  */
 export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
   const max = ctx.cluster.limits.maxClockSkewMs;
-  const further = furtherReadingsOf(ctx, clock).values();
-  const late = lateReadingsOf(ctx, clock).values();
+  // Both iterators run out after a few requests. A delayed request gives the server time to refresh a stale timestamp.
+  const immediateRequests = furtherReadingsOf(ctx, clock).values();
+  const delayedRequests = lateReadingsOf(ctx, clock).values();
+  const nextRequestFor = (others: readonly Comparison[]) => {
+    if (others.some((other) => mayBeStale(other, max))) return delayedRequests.next().value;
+    if (others.some((other) => isUndecided(other, max))) return immediateRequests.next().value;
+    return undefined;
+  };
   let previousReadings = 0;
   for (let turn = 1; ; turn++) {
     const times = yield* collectClockReadings(ctx, turn);
-    const own = times.all.find((one) => isSame(one.clock, clock));
+    const own = times.all.find((candidate) => isSame(candidate.clock, clock));
     const others = own?.bounds === undefined ? [] : comparisons(times, clock, own.bounds);
-    const isPossiblyStale = others.some((one) => mayBeStale(one, max));
-    const next = isPossiblyStale ? late.next() : others.some((one) => isUndecided(one, max)) ? further.next() : undefined;
-    if (next !== undefined && next.done !== true) {
-      yield* observe(next.value);
+    const request = nextRequestFor(others);
+    if (request !== undefined) {
+      yield* observe(request);
       continue;
     }
     const readings = countReadings(times);

@@ -1,3 +1,5 @@
+/** Gathers the times that the nodes, Redis and MySQL have reported so far. A reading is one request for a server's time, with its outcome. */
+
 import { exchangeOf, hasResponse } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
 import type { CheckContext } from '../core/check.js';
@@ -10,7 +12,7 @@ import { type Clock, clockRequest, clocksOf, furtherReadingsOf, lateReadingsOf }
 /** The readings of one clock. */
 export interface ClockReadings {
   readonly clock: Clock;
-  /** The probes that were actually sent. */
+  /** The readings whose requests were actually sent. */
   readonly readings: readonly Observation[];
   /** The clock's offset from the local one. It is undefined if no reading has a time or if the readings contradict each other. */
   readonly bounds: Bounds | undefined;
@@ -25,7 +27,7 @@ export interface AllClockReadings {
   readonly ownClockSetMs: number;
 }
 
-/** False for a page from a proxy in front of the node, whose Date header shows the proxy's clock. */
+/** True unless the response is not the node's own JSON page. It then comes from a proxy, and its Date header shows the proxy's clock. */
 function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean {
   const { question: request } = observation;
   if (request.kind !== 'http') return true;
@@ -34,17 +36,23 @@ function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean
 }
 
 function localClockAdjustmentMs(readings: readonly Observation[]): number {
+  // `at` is wall-clock time, and `atMs` monotonic time since the run began. Their difference changes only if the wall clock is adjusted.
   const starts = readings.map(({ at, atMs }) => Date.parse(at) - atMs).filter((start) => Number.isFinite(start));
   return starts.length === 0 ? 0 : Math.max(...starts) - Math.min(...starts);
 }
 
-/** Collects the readings of all clocks once no test case waits for a probe. The result is shared among test cases for each turn. */
+/**
+ * Waits until all test cases are idle, then collects the readings of all clocks. Callers pass the number of their loop iteration (turn).
+ * `shared` caches the result under that number, so it is computed once for all test cases.
+ */
 export const collectClockReadings = shared(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();
   const all = clocksOf(ctx).map((clock): ClockReadings => {
     const requests = [clockRequest(ctx, clock, 0), ...furtherReadingsOf(ctx, clock), ...lateReadingsOf(ctx, clock)];
-    const readings = requests.flatMap(({ key }) => responses.get(key) ?? []).filter(({ outcome }) => outcome.kind !== 'withheld');
-    return { clock, readings, bounds: boundsFrom(readings.filter((one) => isFromTargetClock(ctx, one))) };
+    const observations = requests.flatMap(({ key }) => responses.get(key) ?? []);
+    // A `withheld` request was skipped.
+    const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
+    return { clock, readings, bounds: boundsFrom(readings.filter((reading) => isFromTargetClock(ctx, reading))) };
   });
   return { all, ownClockSetMs: localClockAdjustmentMs(all.flatMap(({ readings }) => readings)) };
 });

@@ -1,3 +1,5 @@
+/** The `config-convergence` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
+
 import { hasReloadedConfig } from '../../contracts/dashboard.js';
 import type { Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
@@ -18,8 +20,11 @@ import { maxSeriesRequests } from './series.js';
 
 const CHECK = 'config-convergence';
 
-/** Returns an inconclusive result if the node may still serve a cached listing, in which case a missing change proves nothing. */
-function* excuseCachedListing(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
+/**
+ * Returns an inconclusive result if the node may still serve a cached listing, in which case a missing change proves nothing.
+ * The watcher describes how the node was polled: requests that make it reload its configuration, then a request for the listing.
+ */
+function* inconclusiveIfCached(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
   if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
     const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
     return notApplicable('inconclusive', reason, [listing.key], { because: 'reload-of-one-worker' });
@@ -30,20 +35,21 @@ function* excuseCachedListing(ctx: CheckContext, { node, first: reloads = [], as
   return unknown('inconclusive', reason, [...reloads.map(({ key }) => key), listing.key], { because: 'config-frozen' });
 }
 
-const wordsFor = (ctx: CheckContext): ChangeRules => ({
+const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
   expectations: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
-  explainOldState: (watcher) => excuseCachedListing(ctx, watcher),
+  explainOldState: (watcher) => inconclusiveIfCached(ctx, watcher),
   requiresAccess: true,
 });
 
 function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
-  const { lost, landed } = yield* savesOf(ctx, user);
-  const lostOnNode = lost.find(({ anchor }) => anchor === node);
+  const { lost: lostAttempts, landed: storedAttempt } = yield* savesOf(ctx, user);
+  const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
   if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
-  if (landed === undefined)
+  if (storedAttempt === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
-  const result = yield* judgeChanges(landed.question, node, wordsFor(ctx));
-  return { ...result, data: { ...result.data, savedOn: landed.anchor } };
+  const { question: saveAndRemove, anchor: savedOn } = storedAttempt;
+  const result = yield* judgeChanges(saveAndRemove, node, changeRulesFor(ctx));
+  return { ...result, data: { ...result.data, savedOn } };
 }
 
 /**
@@ -64,19 +70,24 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
       return `needs the dashboard login of the dedicated test user; ${declarationHint('dashboard')}`;
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
+  // The check needs the permission to change data.
   needs: () => [['mutates']],
+  // Lists the test cases.
   cells(ctx) {
     const identity = dashboardTestUser(ctx)?.identity.id ?? '';
     return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, identity }));
   },
+  // All test cases use the same requests, so the plan counts them once, under this group name.
   sharesCost: () => 'series',
-  worstCase: (_testCase, ctx) => ({
-    requests: probedNodes(ctx.cluster).length * (1 + CONNECTIONS.most) + MAX_ANCHORS * maxSeriesRequests(ctx),
-    completions: 0,
-  }),
+  worstCase(_testCase, ctx) {
+    // Each node gets a login, and new connections that detect its workers. The save is tried on up to `MAX_ANCHORS` nodes.
+    const requestsPerNode = 1 + CONNECTIONS.most;
+    return { requests: probedNodes(ctx.cluster).length * requestsPerNode + MAX_ANCHORS * maxSeriesRequests(ctx), completions: 0 };
+  },
   *judge({ node = '' }, ctx) {
     const user = dashboardTestUser(ctx);
     if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
-    return allowed(ctx, 'mutates') ? yield* judgeNode(ctx, user, node) : mutatesNotAllowed('something is saved');
+    if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
+    return yield* judgeNode(ctx, user, node);
   },
 });

@@ -1,13 +1,16 @@
+/** Finds the user on whose dashboard the `config-convergence` check saves a temporary rotation, and the rotations that killed runs left behind. */
+
 import type { DashboardAccount, Identity } from '../../cluster-file/cluster.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { writableUsers } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** Prefix of the rotations that this tool creates. It also finds the leftovers of a killed run. */
+/** The id prefix of the rotations that this tool creates. Leftovers are recognized by it. */
 export const TEST_ROTATION_PREFIX = 'aisbf-check-';
+/** A younger rotation may belong to a run that is still in progress. */
 const LEFTOVER_MINUTES = 10;
-/** Any further leftovers are removed by the next run. */
+/** One run removes at most this many leftovers. The next run removes more. */
 export const MAX_LEFTOVERS = 8;
 
 /** A SQL condition that matches the rows of one user. Its parameter is the username. */

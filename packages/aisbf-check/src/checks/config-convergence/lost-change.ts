@@ -1,3 +1,9 @@
+/**
+ * Explains why a change on a node's dashboard did not reach the database of the cluster file. A `SaveSeries` saves a rotation and then
+ * removes it. In the `Judging` generators, `yield* observe(request)` returns the outcome of a request, and `withoutResponse` returns
+ * a test result if the request got no response.
+ */
+
 import { saveMeaning } from '../../contracts/dashboard.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -8,20 +14,24 @@ import type { ConfigConvergenceKind } from './kind.js';
 import { lostRemoval, saveIn } from './saves.js';
 import type { SaveSeries } from './series.js';
 
-/** Evaluates a removal that the node confirmed while the declared database still holds the rotation. */
-function* judgeLostRemoval({ anchor, kept, question: request }: SaveSeries, lastMs: number): Judging<TestResult<ConfigConvergenceKind>> {
-  const readFailure = withoutResponse(kept, (yield* observe(kept)).outcome);
+/** Evaluates a removal that the node confirmed while the database still held the rotation after `waitedMs`. */
+function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestResult<ConfigConvergenceKind>> {
+  const { anchor: node, kept: queryAfterRemoval, question: request } = series;
+  const { outcome } = yield* observe(queryAfterRemoval);
+  const readFailure = withoutResponse(queryAfterRemoval, outcome);
   if (readFailure !== undefined) return readFailure;
-  const evidence = [kept.key, request.key];
-  const withinMs = request.changes[1]?.withinMs ?? 0;
-  if (lastMs < withinMs) return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
-  const reason = `${anchor} confirmed a removal, and the declared database still holds the rotation`;
+  const evidence = [queryAfterRemoval.key, request.key];
+  const [, removal] = request.changes;
+  const withinMs = removal?.withinMs ?? 0;
+  if (waitedMs < withinMs)
+    return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
+  const reason = `${node} confirmed a removal, and the declared database still holds the rotation`;
   return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
 }
 
-/** Finds out why a dashboard save or removal on a node (`anchor`) did not reach the declared database. */
+/** Returns the test result for a series whose save or removal did not reach the database. */
 export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
-  const { anchor, save, stored, question: request } = series;
+  const { anchor: node, save, stored: queryAfterSave, question: request } = series;
   const observation = yield* observe(request);
   const removal = lostRemoval(observation);
   if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
@@ -32,15 +42,15 @@ export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigC
   if (saveOutcome?.kind !== 'answered' || saveOutcome.answer.kind !== 'http')
     return unknown('inconclusive', `${save.key} did not get an HTTP response`, evidence, { because: 'foreign-answer' });
   const { status } = saveOutcome.answer;
-  const meaning = saveMeaning(responseView(saveOutcome.answer));
-  if (meaning === 'refused' || (status !== 200 && meaning === 'unknown'))
-    return fail('unexpected-status', `${anchor} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
-  if (meaning === 'unknown') return fail('garbage', `${anchor} returned an unexpected response to a save`, evidence, { status });
-  const read = yield* observe(stored);
-  const readFailure = withoutResponse(stored, read.outcome);
+  const saveResult = saveMeaning(responseView(saveOutcome.answer));
+  if (saveResult === 'refused' || (status !== 200 && saveResult === 'unknown'))
+    return fail('unexpected-status', `${node} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
+  if (saveResult === 'unknown') return fail('garbage', `${node} returned an unexpected response to a save`, evidence, { status });
+  const read = yield* observe(queryAfterSave);
+  const readFailure = withoutResponse(queryAfterSave, read.outcome);
   if (readFailure !== undefined) return readFailure;
   const withinMs = request.changes[0]?.withinMs ?? 0;
-  return fail('change-not-seen', `${anchor} says that it saved, and the declared database does not hold it`, evidence, {
+  return fail('change-not-seen', `${node} says that it saved, and the declared database does not hold it`, evidence, {
     change: 'saved',
     withinMs,
     stored: false,

@@ -1,3 +1,8 @@
+/**
+ * Finds a node whose dashboard writes to the database of the cluster file. Each attempt (a `SaveSeries`) makes 2 changes: it saves a rotation
+ * and removes it. After each change, the database and the nodes are polled. The `Judging` generators yield requests for the runner to send.
+ */
+
 import type { ConvergenceResponse, Observation } from '../../model/observation.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
@@ -29,14 +34,15 @@ const changesIn = ({ outcome }: Observation): readonly ChangeOutcome[] =>
 /** Returns the outcome of the save, which is the first change of the series, or undefined if it was not attempted. */
 export const saveIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
 
-/** Returns what polling the declared database showed for a change. The database is the only watcher without a node. */
+/** Returns the result of polling the database for a change; its `shown` is set if the change appeared. All other polled targets are nodes. */
 const databasePolls = (change: ChangeOutcome | undefined): ChangeOutcome['watched'][number] | undefined =>
   change?.watched.find(({ node }) => node === undefined);
 
 /** Returns the database polls of a removal that the node confirmed but the database never showed. No node can show it either. */
 export function lostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
-  const seen = databasePolls(changesIn(observation)[1]);
-  return seen !== undefined && seen.shown === undefined ? seen : undefined;
+  const [, removal] = changesIn(observation);
+  const polls = databasePolls(removal);
+  return polls !== undefined && polls.shown === undefined ? polls : undefined;
 }
 
 const reachedDatabase = (observation: Observation): boolean =>
@@ -45,27 +51,28 @@ const reachedDatabase = (observation: Observation): boolean =>
 export interface Saves {
   /** The attempts in which the save or the removal did not reach the declared database. */
   readonly lost: readonly SaveSeries[];
-  /** The attempt in which both did. */
+  /** The attempt in which both changes reached the database. */
   readonly landed: SaveSeries | undefined;
 }
 
 /**
  * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case
- * if no dashboard accepts the login.
+ * if no dashboard accepts the login. `shared` runs this once per account for all test cases.
  */
 export const savesOf = shared(
   ({ account }: DashboardUser) => account.id,
   function* (ctx: CheckContext, user): Judging<Saves> {
     const leftovers = yield* leftoversOf(user);
-    const open = yield* openDashboards(ctx, user.account);
-    if (open.value.length === 0) {
-      const closed = yield* closedDashboards(ctx, user.account);
-      end(closed ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, open.evidence));
+    const { value: nodesWithLogin, evidence } = yield* openDashboards(ctx, user.account);
+    if (nodesWithLogin.length === 0) {
+      const closedResult = yield* closedDashboards(ctx, user.account);
+      end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, evidence));
     }
     const lost: SaveSeries[] = [];
-    for (const anchor of open.value.slice(0, MAX_ANCHORS)) {
+    for (const anchor of nodesWithLogin.slice(0, MAX_ANCHORS)) {
       const series = saveSeries(ctx, user, anchor, leftovers);
-      if (reachedDatabase(yield* observe(series.question))) return { lost, landed: series };
+      const { question: saveAndRemove } = series;
+      if (reachedDatabase(yield* observe(saveAndRemove))) return { lost, landed: series };
       lost.push(series);
     }
     return { lost, landed: undefined };

@@ -1,3 +1,8 @@
+/**
+ * Builds the requests (probes) that save a rotation on one node's dashboard and remove it again. After each of these 2 changes, watchers poll
+ * the database and every node: a watcher sends `first` and repeats `ask` until the response matches `until`. `meanwhile` matches the old state.
+ */
+
 import { digest } from '../../model/key.js';
 import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, SqlRequest, Watcher } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -20,7 +25,7 @@ const rotationQuery = ({ identity }: DashboardUser, id: string, name: ChangeName
     nth: name,
   });
 
-/** Returns a watcher that polls the user's model listing on a node. Each change gets its own probe key, because the response differs. */
+/** Returns a watcher that polls the user's model listing on a node. `nth` keeps the requests for the 2 changes apart. */
 function nodeWatcher(ctx: CheckContext, { account, identity }: DashboardUser, node: string, id: string, name: ChangeName): Watcher {
   const listed = (present: boolean): ResponseCondition => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
   return {
@@ -38,6 +43,7 @@ function nodeWatcher(ctx: CheckContext, { account, identity }: DashboardUser, no
   };
 }
 
+/** Describes one change: the request that makes it (`make`), and the watchers that wait for it. */
 function changeOf(ctx: CheckContext, user: DashboardUser, id: string, name: ChangeName, make: HttpRequest): Change {
   const nodes = probedNodes(ctx.cluster).map((node) => nodeWatcher(ctx, user, node.id, id, name));
   const stored = (present: boolean): ResponseCondition => ({ kind: 'rows', present });
@@ -62,7 +68,10 @@ export interface SaveSeries {
   readonly question: ConvergenceRequest;
 }
 
-/** @param leftovers the ids of rotations left by killed runs, which are removed first */
+/**
+ * Returns the probes for one attempt on the dashboard of the node `anchor`.
+ * @param leftovers the ids of rotations left by killed runs, which are removed first
+ */
 export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: string, leftovers: readonly string[]): SaveSeries {
   const { account, identity } = user;
   const id = `${TEST_ROTATION_PREFIX}${digest([ctx.seed, anchor])}`;
@@ -95,5 +104,8 @@ export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: strin
 /** Returns the maximum number of requests of one series. Each node is reloaded and polled for each change, and reloaded again at the end. */
 export function maxSeriesRequests(ctx: CheckContext): number {
   const nodes = probedNodes(ctx.cluster).length;
-  return MAX_LEFTOVERS + 2 * (1 + nodes * 2 * maxPollsWithin(convergenceWindowMs(ctx))) + 1 + nodes;
+  const requestsPerPoll = 2;
+  const requestsPerChange = 1 + nodes * requestsPerPoll * maxPollsWithin(convergenceWindowMs(ctx));
+  const teardownRequests = 1 + nodes;
+  return MAX_LEFTOVERS + 2 * requestsPerChange + teardownRequests;
 }

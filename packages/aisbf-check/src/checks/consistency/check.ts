@@ -4,10 +4,11 @@ import { agreementCheck } from '../scenarios/agreement/check.js';
 import { declaredItems } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
-/** Sends each request under `consistency` in the cluster file to every node, and compares the responses as that entry declares. */
+/** The cluster file lists requests under `consistency`. This check sends each of them to every node and tests that the responses agree. */
 export const consistency: Check<AgreementKind> = agreementCheck({
   id: 'consistency',
   title: 'every node responds to the declared consistency items as declared',
   items: (ctx) => declaredItems(ctx.cluster.consistency),
+  // The reason that is shown if the cluster file lists no such request.
   none: noneDeclared('consistency'),
 });

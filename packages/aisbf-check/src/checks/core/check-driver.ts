@@ -1,3 +1,8 @@
+/**
+ * Runs checks. A check is a generator (`Judging`) that does no I/O: it yields the probes (requests) that it waits for, and is resumed with
+ * the responses so far. An `Observation` is the recorded outcome of one probe.
+ */
+
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { canResume, type Judging, type Responses } from './judging.js';
@@ -47,7 +52,7 @@ export class CheckDriver {
     }
   }
 
-  /** Like `advance`, but for use while probes are in flight. Returns only the probes that were newly requested since the last call. */
+  /** Like `advance`, but for use while probes are in flight. Returns only newly requested probes, and does not resume generators that yielded an empty list. */
   advanceMeanwhile(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
     this.#resumeReady(responses, onError);
     return this.#newlyAwaited.size === 0 ? [] : this.#pendingIn(this.#newlyAwaited, responses);
@@ -62,14 +67,15 @@ export class CheckDriver {
       readiness.set(wanted, known);
       return known;
     };
-    for (let runnable = this.#waiting.filter(({ wanted }) => isReady(wanted)); runnable.length > 0; ) {
+    let runnable = this.#waiting.filter(({ wanted }) => isReady(wanted));
+    while (runnable.length > 0) {
       this.#step(runnable, responses, onError);
       const unfinished = new Set(this.#waiting);
-      runnable = runnable.filter((one) => unfinished.has(one) && isReady(one.wanted));
+      runnable = runnable.filter((task) => unfinished.has(task) && isReady(task.wanted));
     }
   }
 
-  /** Returns the distinct probes in these lists that have no response yet. */
+  /** Returns the distinct probes in these lists that have no response yet. The caller hands them out, so `#newlyAwaited` starts anew. */
   #pendingIn(lists: ReadonlySet<readonly ProbeRequest[]>, responses: Responses): readonly ProbeRequest[] {
     this.#newlyAwaited = new Set();
     const pending = new Map<string, ProbeRequest>();
@@ -80,6 +86,7 @@ export class CheckDriver {
     return [...pending.values()];
   }
 
+  /** Resumes each task once, and drops those that finish or throw. */
   #step(tasks: readonly WaitingTask[], responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): void {
     const finished = new Set<WaitingTask>();
     for (const task of tasks) {
@@ -98,7 +105,7 @@ export class CheckDriver {
         onError(task.work, error);
       }
     }
-    if (finished.size > 0) this.#waiting = this.#waiting.filter((one) => !finished.has(one));
+    if (finished.size > 0) this.#waiting = this.#waiting.filter((task) => !finished.has(task));
   }
 }
 
@@ -109,22 +116,22 @@ export interface Replayed<T> {
 }
 
 /**
- * Runs a generator against stored responses, without sending anything. `substitute` supplies the observation for a probe that is missing.
+ * Runs a generator against stored responses, without sending anything. `placeholderFor` supplies the observation for a missing probe.
  * @throws if the generator throws or does not finish
  */
-export function replay<T>(work: Judging<T>, responses: Responses, substitute: (request: ProbeRequest) => Observation): Replayed<T> {
-  const substitutes = new Map<string, Observation>();
-  const withSubstitutes: Responses = {
-    get: (key) => responses.get(key) ?? substitutes.get(key),
+export function replay<T>(work: Judging<T>, responses: Responses, placeholderFor: (request: ProbeRequest) => Observation): Replayed<T> {
+  const placeholders = new Map<string, Observation>();
+  const withPlaceholders: Responses = {
+    get: (key) => responses.get(key) ?? placeholders.get(key),
     all: () => responses.all(),
-    lacks: (key) => substitutes.has(key),
+    lacks: (key) => placeholders.has(key),
   };
   let step = work.next();
   for (let steps = 0; steps < MAX_STEPS; steps++) {
-    if (step.done === true) return { value: step.value, missing: substitutes.size };
+    if (step.done === true) return { value: step.value, missing: placeholders.size };
     const wanted = step.value;
-    if (!canResume(withSubstitutes, wanted)) for (const request of wanted) substitutes.set(request.key, substitute(request));
-    step = work.next(withSubstitutes);
+    if (!canResume(withPlaceholders, wanted)) for (const request of wanted) placeholders.set(request.key, placeholderFor(request));
+    step = work.next(withPlaceholders);
   }
   throw new Error(STEP_LIMIT_MESSAGE);
 }

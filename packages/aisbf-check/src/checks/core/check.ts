@@ -1,3 +1,5 @@
+/** Defines what a check is. A probe is a request that a check wants sent. The plan estimates a run's requests in advance, for its budget. */
+
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Contract } from '../../contracts/contract.js';
 import type { Effect } from '../../model/effect.js';
@@ -13,11 +15,11 @@ export interface CheckContext {
   readonly contract: Contract;
   /** The seed of this run. Unique prompts and row names are derived from it. */
   readonly seed: string;
-  /** Set if the budget allows only one identity to call each route on each node. Otherwise every identity calls all of its routes. */
+  /** Set if the budget is too small for every identity to call its routes. It names the one identity that calls each route on each node. */
   readonly soleCallers?: SoleCallers;
   /**
-   * Set only while re-evaluating a record of an older version, which wrote rows for any declared user and treated only the name
-   * `production` as production. The checks then look for the probes that such a run sent.
+   * Set only while re-evaluating the record of an older version of this tool, so that the checks expect the probes that it sent.
+   * That version wrote rows for any declared user, and protected only an environment that was named exactly `production`.
    */
   readonly legacyWrites?: true;
 }
@@ -28,7 +30,7 @@ export interface Cost {
   readonly completions: number;
 }
 
-/** Some of the requests of a test case. A plan counts all parts with the same `sharedAs` once, because they stand for the same probes. */
+/** The cost of some of a test case's requests. Test cases that send the same probes give them the same `sharedAs` name, so they count once. */
 export interface CostPart extends Cost {
   readonly sharedAs?: string | undefined;
 }
@@ -53,7 +55,7 @@ export interface Check<K extends ResultKind = ResultKind> {
   needs(ctx: CheckContext): readonly (readonly Effect[])[];
   /** Returns the test cases, for example one for each node. */
   cells(ctx: CheckContext): readonly TestCase[];
-  /** Evaluates a test case: `const observation = yield* observe(probe)`. Probes with the same key are sent once for all test cases. */
+  /** Evaluates a test case, as a generator: `const observation = yield* observe(probe)`. Equal probes are sent once for all test cases. */
   judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult<K>>;
   /** Returns an upper bound of what the test case sends. */
   worstCase(testCase: TestCase, ctx: CheckContext): Cost;

@@ -1,3 +1,5 @@
+/** Reads the choices that a cluster file declares about how the cluster is set up. They change what the checks expect. */
+
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { probedNodes } from './nodes.js';
 
@@ -9,9 +11,9 @@ export const AUTHENTICATION_OFF = 'authentication is off, as the cluster file de
 
 export const isResponseCacheInMysql = ({ mysql }: Cluster): boolean => mysql?.responseCache === true;
 
-export const hasStickySessions = ({ entry }: Cluster): boolean => entry?.stickySessions === true;
+export const hasStickySessions = ({ entry: balancer }: Cluster): boolean => balancer?.stickySessions === true;
 
-/** The value of `workers` for a node; undefined if the cluster file has none. */
+/** Returns the number of worker processes that the cluster file declares for a node, if any. */
 export const declaredWorkers = (cluster: Cluster, node: string): number | undefined =>
   probedNodes(cluster).find(({ id }) => id === node)?.workers;
 

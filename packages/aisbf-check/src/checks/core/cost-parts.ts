@@ -1,6 +1,11 @@
+/**
+ * Helpers for estimating how many requests and chat completions a test case costs. An estimate consists of parts. Test cases that send
+ * the same requests give that part the same `sharedAs` name, so that it is counted once.
+ */
+
 import type { Cost, CostPart } from './check.js';
 
-/** Returns the cost of requests that are not chats. Parts with the same `sharedAs` name are counted once. */
+/** Returns the cost of requests that are not chats. */
 export const reads = (requests: number, sharedAs?: string): CostPart => ({ requests, completions: 0, sharedAs });
 
 /** Returns the cost of chats, each of which is a request and a completion. */
@@ -11,14 +16,18 @@ export const sumOfCosts = (costs: readonly Cost[]): Cost => ({
   completions: costs.reduce((sum, { completions }) => sum + completions, 0),
 });
 
-/** Returns a function that adds up the parts of one test case after the other. The first test case with a shared part pays for it. */
+/** Returns a function to call once per test case. It sums that test case's parts, except for shared parts that an earlier call counted. */
 export function costCounter(): (parts: readonly CostPart[]) => Cost {
-  const paid = new Set<string>();
-  const isUnpaid = ({ sharedAs }: CostPart): boolean => {
-    if (sharedAs === undefined) return true;
-    const isNew = !paid.has(sharedAs);
-    paid.add(sharedAs);
-    return isNew;
+  const countedNames = new Set<string>();
+  return (parts) => {
+    const newParts: CostPart[] = [];
+    for (const part of parts) {
+      if (part.sharedAs !== undefined) {
+        if (countedNames.has(part.sharedAs)) continue;
+        countedNames.add(part.sharedAs);
+      }
+      newParts.push(part);
+    }
+    return sumOfCosts(newParts);
   };
-  return (parts) => sumOfCosts(parts.filter(isUnpaid));
 }

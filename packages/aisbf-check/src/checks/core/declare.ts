@@ -10,6 +10,7 @@ export interface Declaration {
 
 const declaration = (key: string, what: string, example: string): Declaration => ({ key, what, example });
 
+// The examples contain `${NAME}` references to environment variables. Each is split after the `$`, or the linter takes it for a broken template.
 const USER_EXAMPLE = '{ username: alice, token: "$' + '{ALICE_TOKEN}" }';
 
 /** Every setting that a check may report as missing. */
@@ -56,6 +57,7 @@ export const DECLARATIONS = {
     'route of a user to a provider of its own',
     'routes: [{ id: alice-own, model: "user-provider:mine", identities: [alice] }]',
   ),
+  // The `isolation` check needs 2 identities that chat at the same time, each with a different provider.
   company: declaration(
     'routes',
     'pair of identities with direct routes over different providers',
@@ -95,7 +97,7 @@ export type DeclarationName = keyof typeof DECLARATIONS;
 const ALL_DECLARATIONS: readonly Declaration[] = Object.values(DECLARATIONS);
 
 /** Returns the first declaration with this key. A result stores the key of a missing setting in `data.declare`. */
-export const declarationOf = (key: string): Declaration | undefined => ALL_DECLARATIONS.find((one) => one.key === key);
+export const declarationOf = (key: string): Declaration | undefined => ALL_DECLARATIONS.find((candidate) => candidate.key === key);
 
 /** Returns the end of a message that says what to add: `add mysql: { url: ... }`. */
 export const declarationHint = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;

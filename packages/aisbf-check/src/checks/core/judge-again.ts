@@ -1,3 +1,8 @@
+/**
+ * Repeats a test case with new requests. A check is a generator (`Judging`) that yields probes (requests) and is resumed with their
+ * responses. Probes with the same key are sent only once, so a repetition adds a suffix to each key and hides that suffix from the check.
+ */
+
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -15,17 +20,20 @@ export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 /** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
 export const contextAgain = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
 
-/** Reads and chats may be repeated. A login counts as a read but may not: a node locks an account after 10 failed attempts. */
-const isRepeatable = (request: ProbeRequest): boolean =>
-  request.kind === 'http'
-    ? request.form === undefined && (request.effect === 'read' || request.chat !== undefined)
-    : request.effect === 'read';
+/** Reads and chats may be repeated. A login (a form) may not, although its effect is `read`: a node locks an account after 10 failed attempts. */
+function isRepeatable(request: ProbeRequest): boolean {
+  if (request.kind !== 'http') return request.effect === 'read';
+  if (request.form !== undefined) return false;
+  return request.effect === 'read' || request.chat !== undefined;
+}
 
 /** Appends a suffix to the request's key, so that it is sent anew. Returns undefined for a multi-step or unrepeatable request. */
 function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | undefined {
-  if (request.kind === 'bracket' || request.kind === 'convergence' || !isRepeatable(request)) return undefined;
+  const isMultiStep = request.kind === 'bracket' || request.kind === 'convergence';
+  if (isMultiStep || !isRepeatable(request)) return undefined;
   const key = `${request.key}${suffix}`;
   if (request.kind !== 'http' || request.chat?.again === undefined) return { ...request, key };
+  // A chat may carry a follow-up request (`again`), whose key needs the suffix too.
   const { again, ...chat } = request.chat;
   return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${suffix}` } } };
 }
@@ -33,15 +41,15 @@ function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | un
 /** Returns a view of the responses whose keys have the suffix, under their original keys. The check does not notice the repetition. */
 function responsesWithSuffix(responses: Responses, suffix: string): Responses {
   const withoutSuffix = (observation: Observation): Observation => {
-    const { question } = observation;
-    return { ...observation, question: { ...question, key: question.key.slice(0, -suffix.length) } };
+    const { question: request } = observation;
+    return { ...observation, question: { ...request, key: request.key.slice(0, -suffix.length) } };
   };
   return {
     get: (key) => {
       const observation = responses.get(`${key}${suffix}`);
       return observation === undefined ? undefined : withoutSuffix(observation);
     },
-    all: () => [...responses.all()].filter(({ question }) => question.key.endsWith(suffix)).map(withoutSuffix),
+    all: () => [...responses.all()].filter(({ question: request }) => request.key.endsWith(suffix)).map(withoutSuffix),
     lacks: (key) => responses.lacks?.(`${key}${suffix}`) === true,
   };
 }
@@ -55,11 +63,13 @@ function responsesWithSuffix(responses: Responses, suffix: string): Responses {
 export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
   const suffix = repeatSuffix(nth);
   const work = judgeCase(check, testCase, ctx);
-  for (let step = work.next(); ; ) {
-    if (step.done === true) return step.value;
+  let step = work.next();
+  while (step.done !== true) {
     const wanted = step.value.flatMap((request) => withKeySuffix(request, suffix) ?? []);
-    if (wanted.length < step.value.length) return undefined;
+    const hasUnrepeatableProbe = wanted.length < step.value.length;
+    if (hasUnrepeatableProbe) return undefined;
     const responses: Responses = yield wanted;
     step = work.next(responsesWithSuffix(responses, suffix));
   }
+  return step.value;
 }

@@ -3,7 +3,10 @@ import type { TestResult } from '../../model/test-result.js';
 import type { Check, CheckContext } from './check.js';
 import { type Judging, resultOf } from './judging.js';
 
-/** Evaluates one test case and returns its result, even if the check exits early with `end()`. */
+/**
+ * Evaluates one test case of a check. The generator yields the requests that the check wants sent, and returns the test result.
+ * A check may also exit early by throwing its result; `resultOf` catches that and returns it.
+ */
 export function* judgeCase(check: Check, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
   return yield* resultOf(check.judge(testCase, ctx));
 }

@@ -11,13 +11,15 @@ export type JsonRead = { readonly kind: 'json'; readonly json: unknown } | { rea
 
 const asVerdict = (value: ProbeResult): JsonRead => ({ kind: 'verdict', verdict: value });
 
-/** Returns the JSON body of a response that should have status 200 and match the optional schema, or else the resulting test result. */
-export function judgeJson(request: HttpRequest, { http, reading }: Responded<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
+/** Returns the JSON body if the response has status 200 and matches the optional schema. Otherwise returns a test result that says what is wrong. */
+export function judgeJson(request: HttpRequest, response: Responded<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
+  const { http, reading: interpretation } = response;
   const evidence = [request.key];
   const view = responseView(http);
   const limited = rateLimitResult(request, view);
   if (limited !== undefined) return asVerdict(limited);
-  const refusal = http.status === 200 ? undefined : reading.refusal;
+  // A refusal is the reason for which a node rejected the caller, such as an unknown token.
+  const refusal = http.status === 200 ? undefined : interpretation.refusal;
   if (refusal !== undefined)
     return asVerdict(
       fail('refused', `${request.method} ${request.path} was rejected: ${refusal}`, evidence, { refusal, status: http.status }),
@@ -26,12 +28,13 @@ export function judgeJson(request: HttpRequest, { http, reading }: Responded<Pro
     const reason = `${request.path} returned ${http.status} instead of 200`;
     return asVerdict(fail('unexpected-status', reason, evidence, { status: http.status, expected: 200 }));
   }
-  // Earlier versions truncated every long response. The current one truncates only bodies that are not JSON.
+  // Only older versions of this tool truncated long JSON bodies. In their records, such a body proves nothing about the node.
   if (http.truncated && maybeJson(view.contentType))
     return asVerdict(
       unknown('inconclusive', `the response of ${request.path} is too long to keep`, evidence, { because: 'body-too-large' }),
     );
-  if (view.json === undefined || http.incomplete === true || (schema !== undefined && !schema.safeParse(view.json).success)) {
+  const violatesSchema = (): boolean => schema !== undefined && !schema.safeParse(view.json).success;
+  if (view.json === undefined || http.incomplete === true || violatesSchema()) {
     const reason = `${request.path} returned 200 with an unexpected body (${describeResponseBody(http)})`;
     return asVerdict(fail('garbage', reason, evidence, { status: http.status }));
   }

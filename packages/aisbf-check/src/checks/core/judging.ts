@@ -1,3 +1,8 @@
+/**
+ * The building blocks for writing checks as generators. A probe is a request that a check wants sent, identified by its key.
+ * An `Observation` is the recorded outcome of a probe.
+ */
+
 import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
@@ -21,7 +26,7 @@ export interface Responses {
  */
 export type Judging<T> = Generator<readonly ProbeRequest[], T, Responses>;
 
-/** Thrown by {@link end}. It does not extend Error, because an early exit is normal control flow. */
+/** Thrown by {@link end}, with the test result as `verdict`. It does not extend Error, because an early exit is normal control flow. */
 export class Ended {
   constructor(readonly verdict: ProbeResult) {}
 }
@@ -56,6 +61,7 @@ export function* observe(request: ProbeRequest): Judging<Observation> {
   for (;;) {
     const responses: Responses = yield wanted;
     const observation = responses.get(request.key);
+    // A record of an older version may lack SQL columns that the request now selects. The probe then counts as skipped.
     if (observation !== undefined) return withheldIfColumnsMissing(request, observation);
   }
 }
@@ -73,7 +79,10 @@ export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly
   return requests.flatMap(({ key }) => found.get(key) ?? []);
 }
 
-/** Returns the responses without those of specs that say nothing about the cluster. They can still be found by their keys. */
+/**
+ * Returns the responses with a narrower `all()`. It omits requests from the user's own test files (specs) that say nothing about the health
+ * of the cluster. `get` still finds them.
+ */
 export const generalEvidenceIn = oncePer(
   (responses: Responses): Responses => ({
     get: (key) => responses.get(key),
@@ -93,16 +102,19 @@ export const canResume = (responses: Responses, wanted: readonly ProbeRequest[])
 
 /** Runs generators concurrently, like `Promise.all`. If one of them calls {@link end}, the test case ends with that result. */
 export function* together<T>(works: Iterable<Judging<T>>): Judging<readonly T[]> {
-  const parts = [...works].map((work) => ({ work, step: work.next() }));
+  const tasks = [...works].map((work) => ({ work, step: work.next() }));
   for (;;) {
-    const wanted = parts.flatMap(({ step }) => (step.done === true ? [] : [step.value]));
-    if (wanted.length === 0) return parts.flatMap(({ step }) => (step.done === true ? [step.value] : []));
-    const pending = wanted.flat();
+    const awaitedLists = tasks.flatMap(({ step }) => (step.done === true ? [] : [step.value]));
+    const areAllDone = awaitedLists.length === 0;
+    if (areAllDone) return tasks.flatMap(({ step }) => (step.done === true ? [step.value] : []));
+    const pending = awaitedLists.flat();
     const responses: Responses = yield pending;
-    for (const part of parts) {
-      while (part.step.done !== true && (pending.length === 0 || canResume(responses, part.step.value))) {
-        part.step = part.work.next(responses);
-        if (pending.length === 0) break;
+    // Without pending probes, every unfinished task is in `afterAll`. That wait is now over, so each task is resumed exactly once.
+    const wereAllIdle = pending.length === 0;
+    for (const task of tasks) {
+      while (task.step.done !== true && (wereAllIdle || canResume(responses, task.step.value))) {
+        task.step = task.work.next(responses);
+        if (wereAllIdle) break;
       }
     }
   }

@@ -7,22 +7,22 @@ const splitSqlList = (list: string): readonly string[] => list.match(/(?:\((?:[^
 /** Returns the column names of one of this tool's SELECT statements, or an empty list if the SQL does not name them. */
 export function selectedColumnsOf(sql: string): readonly string[] {
   const [, list = ''] = /^\s*SELECT\s+(?:DISTINCT\s+)?(.+?)(?:\s+FROM\s|$)/is.exec(sql) ?? [];
-  return splitSqlList(list).flatMap((part) => /(\w+)\s*$/.exec(part)?.[1] ?? []);
+  // The last word of each expression is its column name or alias.
+  return splitSqlList(list).flatMap((expression) => /(\w+)\s*$/.exec(expression)?.[1] ?? []);
 }
 
 /**
- * Guards against stored records of older versions, whose SQL for the same probe may have selected fewer columns. If the stored rows lack a
- * column that the current request needs, the probe counts as not sent. Any other observation is returned unchanged.
+ * Guards against run records of older versions, whose SQL for the same request may have selected fewer columns. If the stored rows lack a
+ * column that the current request needs, the outcome becomes `withheld` (not sent). Any other observation is returned unchanged.
  */
 export function withheldIfColumnsMissing(request: ProbeRequest, observation: Observation): Observation {
-  const { question, outcome } = observation;
-  if (request.kind !== 'sql' || question.kind !== 'sql' || question.sql === request.sql) return observation;
+  const { question: storedRequest, outcome } = observation;
+  if (request.kind !== 'sql' || storedRequest.kind !== 'sql' || storedRequest.sql === request.sql) return observation;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return observation;
   const [row] = outcome.answer.rows;
-  const missingColumns =
-    row === undefined
-      ? []
-      : selectedColumnsOf(request.sql).filter((column) => !(column in row) && request.optionalColumns?.includes(column) !== true);
+  if (row === undefined) return observation;
+  const requiredColumns = selectedColumnsOf(request.sql).filter((column) => !request.optionalColumns?.includes(column));
+  const missingColumns = requiredColumns.filter((column) => !(column in row));
   if (missingColumns.length === 0) return observation;
   const detail = `the record is from a version that did not read ${missingColumns.join(', ')}`;
   return { ...observation, outcome: { kind: 'withheld', because: 'not-asked', detail } };

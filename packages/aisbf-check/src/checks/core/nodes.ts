@@ -1,3 +1,5 @@
+/** Selects the nodes, identities (API tokens) and routes of a cluster file that the checks work with. `oncePer` caches a result per cluster. */
+
 import type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
 import type { Effect } from '../../model/effect.js';
 import { oncePer } from '../../model/once.js';
@@ -13,13 +15,16 @@ export const globalIdentities = oncePer((cluster: Cluster): readonly Identity[] 
 
 /** Returns the user identities that have a username: the dedicated test user (`harness`) first, then plain users, then administrators. */
 export function userIdentities(cluster: Cluster): readonly Identity[] {
-  const rank = (identity: Identity): number => (identity.harness ? 0 : identity.role === 'admin' ? 2 : 1);
+  const rank = (identity: Identity): number => {
+    if (identity.harness) return 0;
+    return identity.role === 'admin' ? 2 : 1;
+  };
   return cluster.identities
     .filter((identity) => identity.kind === 'user' && identity.username !== undefined)
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Returns the routes whose chats should complete. A route that expects a rejection gives other checks no completion to work with. */
+/** Returns the routes whose chats should succeed, leaving out those that are declared to be rejected. */
 export const completingRoutes = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
 
 /** The dedicated test user, if the cluster file declares one. */

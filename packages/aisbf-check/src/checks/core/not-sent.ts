@@ -1,7 +1,10 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** Returns a placeholder observation for a probe that a record lacks, because it belongs to a later round or another version of the check. */
+/**
+ * Returns a placeholder for a request that a stored run record lacks, for example because another version of the check made the record.
+ * An observation pairs a request (`question`) with its outcome. The outcome `withheld` means that the request was not sent.
+ */
 export const notSent = (request: ProbeRequest): Observation => ({
   question: request,
   outcome: { kind: 'withheld', because: 'not-asked', detail: `${request.key} was not sent` },

@@ -1,3 +1,8 @@
+/**
+ * Re-evaluates checks against a stored run record. A check is a generator (`Judging`) that yields the probes (requests) that it waits for.
+ * A run sends probes in rounds, and records an `Observation` for each: the request (`question`) and its outcome.
+ */
+
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { CheckDriver } from './check-driver.js';
@@ -60,10 +65,10 @@ function roundsOf(observations: readonly Observation[]): readonly (readonly Obse
 }
 
 /**
- * Replays check generators against a stored record. They get the responses round by round, as in the original run, so none of them sees
- * a probe that was sent as a consequence of its own result. When all of them wait for probes that the record lacks, those count as not sent.
+ * Replays the generators. They get the responses round by round, as in the original run, so none of them sees a response too early.
+ * Once every awaited probe is missing from the rest of the record, those probes count as not sent.
  */
-export function replayRounds<T>(works: readonly Judging<T>[], observations: readonly Observation[]): readonly Replayed<T>[] {
+export function replayRounds<T>(generators: readonly Judging<T>[], observations: readonly Observation[]): readonly Replayed<T>[] {
   const results: Replayed<T>[] = [];
   const driver = new CheckDriver();
   const indexOfWork = new Map<Judging<unknown>, number>();
@@ -71,7 +76,7 @@ export function replayRounds<T>(works: readonly Judging<T>[], observations: read
     const index = indexOfWork.get(work);
     if (index !== undefined) results[index] = { kind: 'threw', error };
   };
-  for (const [index, work] of works.entries()) {
+  for (const [index, work] of generators.entries()) {
     const counted = countingMissingProbes(work, (replayed) => {
       results[index] = replayed;
     });
@@ -93,7 +98,9 @@ export function replayRounds<T>(works: readonly Judging<T>[], observations: read
         unreplayedKeys.delete(observation.question.key);
       }
       nextRound += 1;
-    } else for (const request of pending) known.addLacking(request);
+    } else {
+      for (const request of pending) known.addLacking(request);
+    }
   }
   return results;
 }

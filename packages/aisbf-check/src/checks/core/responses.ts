@@ -1,3 +1,8 @@
+/**
+ * Helpers for checks that need an HTTP response. A check is a generator (`Judging`) that yields probes (requests) for the runner to send.
+ * `end` stops the current test case with the given result.
+ */
+
 import type { Endpoint, ResponseView } from '../../contracts/contract.js';
 import { exchangeOf, hasResponse, type Responded } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
@@ -36,5 +41,7 @@ export function* answered(request: HttpRequest): Judging<Answered> {
 /** Sends a GET and returns the JSON body. Ends the test case unless the status is 200 and the body matches the optional schema. */
 export function* jsonOf(_ctx: CheckContext, request: HttpRequest, schema?: Endpoint['schema']): Judging<unknown> {
   const read = judgeJson(request, yield* answered(request), schema);
-  return read.kind === 'json' ? read.json : end(read.verdict);
+  if (read.kind === 'json') return read.json;
+  const { verdict: failure } = read;
+  return end(failure);
 }

@@ -1,6 +1,9 @@
+/** Builds the results of test cases. The verdict is the overall outcome of a run, which follows from these results. */
+
 import type { ResultData, ResultKind, ResultStatus, TestResult } from '../../model/test-result.js';
 import { DECLARATIONS, type DeclarationName, declarationHint } from './declare.js';
 
+/** The keys of the probes (requests) that a result is based on. */
 type Evidence = readonly string[];
 type NoData = Readonly<Record<never, never>>;
 
@@ -17,7 +20,7 @@ const builderFor = (status: ResultStatus): ResultBuilder =>
     return { status, code, reason, evidence, data };
   };
 
-/** Builds the result of a test case that failed. `evidence` lists the keys of the probes that show it. */
+/** Builds the result of a test case that failed. */
 export const fail = builderFor('fail');
 /** Builds an inconclusive result: probes were sent, but they do not decide the test case. */
 export const unknown = builderFor('unknown');
@@ -28,7 +31,7 @@ export const notEvaluated = builderFor('not-evaluated');
 export const notApplicable = builderFor('not-applicable');
 
 const passed = builderFor('pass');
-/** Builds the result of a test case that passed. `evidence` lists the keys of the probes that show it. */
+/** Builds the result of a test case that passed. */
 export const pass = <const D extends ResultData>(reason: string, evidence: Evidence, data?: D): ExactResult<'ok', D | NoData> =>
   passed('ok', reason, evidence, data ?? {});
 
@@ -57,6 +60,7 @@ export const undeclared: SkippedResultBuilder<DeclarationName> = (
   data: ResultData = {},
 ) => needMissing(DECLARATIONS[name].key, `${reason}; ${declarationHint(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
 
+/** Returns a builder for the result of a test case that was skipped (`withheld`) without the permission to spend tokens or to change data. */
 const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>
   notEvaluated('withheld', `${reason}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });
 
@@ -75,11 +79,11 @@ const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated'
 export const isUndeclared = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 
 /**
- * Returns the worst result, in the order fail, unknown, not-evaluated, pass. Among equal statuses a missing setting ranks last: it does
- * not affect the verdict, so it must not hide an exhausted budget, which does.
+ * Returns the worst result, in the order of `WORST_FIRST`. Among equal statuses, a skip for a missing setting ranks last. Such a skip does
+ * not affect the verdict, so it must not hide one that does, such as a skip for an exhausted budget.
  */
 export function worst<K extends ResultKind>(results: readonly TestResult<K>[]): TestResult<K> | undefined {
-  return results.toSorted(
-    (a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status) || Number(isUndeclared(a)) - Number(isUndeclared(b)),
-  )[0];
+  const byStatus = (a: TestResult, b: TestResult): number => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status);
+  const undeclaredLast = (a: TestResult, b: TestResult): number => Number(isUndeclared(a)) - Number(isUndeclared(b));
+  return results.toSorted((a, b) => byStatus(a, b) || undeclaredLast(a, b))[0];
 }

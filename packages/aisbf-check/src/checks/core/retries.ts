@@ -1,3 +1,5 @@
+/** The exponential backoff for polling until a change becomes visible. */
+
 const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
 

@@ -1,3 +1,8 @@
+/**
+ * Lets test cases share one generator. A `Judging` generator yields the probes (requests) that it waits for and is resumed with the
+ * responses so far. It runs against a live cluster, or is replayed against a stored record, which may lack some probes.
+ */
+
 import { oncePer } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
@@ -13,6 +18,7 @@ interface SharedWork<T> {
   readonly lacking: ProbeRequest[];
 }
 
+/** Resumes the shared generator once. */
 function advance<T>(shared: SharedWork<T>, responses: Responses): void {
   const { step, lacking } = shared;
   if (step.done !== true) lacking.push(...step.value.filter(({ key }) => responses.lacks?.(key) === true));
@@ -31,23 +37,27 @@ function begin<T>(work: Judging<T>): SharedWork<T> {
   }
 }
 
+/** Follows the shared generator on behalf of one test case, and returns its value or throws its error. */
 function* join<T>(shared: SharedWork<T>): Judging<T> {
   for (;;) {
     const { step, failure, lacking } = shared;
-    if ((failure !== undefined || step.done === true) && lacking.length > 0) yield lacking;
+    const isFinished = failure !== undefined || step.done === true;
+    // Yielding the probes that the record lacks makes the replay count them as missing for this test case too.
+    if (isFinished && lacking.length > 0) yield lacking;
     if (failure !== undefined) throw failure.error;
     if (step.done === true) return step.value;
     const responses: Responses = yield step.value;
-    // Another test case may have advanced the generator in the meantime.
-    if (shared.step === step && (step.value.length === 0 || canResume(responses, step.value))) advance(shared, responses);
+    const wasAdvancedByOtherCase = shared.step !== step;
+    // An empty list waits for no particular probe, so any resumption ends that wait.
+    if (!wasAdvancedByOtherCase && (step.value.length === 0 || canResume(responses, step.value))) advance(shared, responses);
   }
 }
 
 /**
- * Memoizes a generator function for one run, so that test cases share work such as reading an item from all nodes. Without it, the number
- * of steps of such a check would be test cases times nodes.
+ * Memoizes a generator function for one run. For example, the test cases of all nodes can share one read of every node's listing, instead
+ * of each stepping through all of those reads.
  *
- * @param nameOf returns the cache key of a subject; subjects with the same key share the work
+ * @param nameOf returns the cache key for the function's argument (`subject`); calls with the same key share the work
  */
 export function shared<S, T>(
   nameOf: (subject: S) => string,

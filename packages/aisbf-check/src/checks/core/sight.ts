@@ -12,22 +12,25 @@ const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
   return Array.isArray(list) ? list : undefined;
 };
 
-function matchesListing(view: ResponseView, sight: ResponseCondition): boolean {
-  if (sight.kind !== 'item' || view.status !== 200) return false;
-  const list = listIn(view.json, sight.list);
+function matchesListing(view: ResponseView, condition: ResponseCondition): boolean {
+  if (condition.kind !== 'item' || view.status !== 200) return false;
+  const list = listIn(view.json, condition.list);
   if (list === undefined) return false;
-  const isPresent = list.some((item) => isObject(item) && item[sight.key] === sight.value);
-  return isPresent === sight.present;
+  const isPresent = list.some((item) => isObject(item) && item[condition.key] === condition.value);
+  return isPresent === condition.present;
 }
 
 /**
- * Checks a polled response against the condition (`Sight`) that the poll waits for: a rejection, rows, or an item in a list. An unrelated
- * response, such as an error page, shows neither the presence nor the absence of an item.
+ * Returns true if a polled response meets the condition that the poll waits for: a rejection, SQL rows, or an item in a JSON list.
+ * An unrelated response, such as an error page, shows neither the presence nor the absence of an item.
  */
-export function shows(request: Step, outcome: Outcome, sight: ResponseCondition): boolean {
+export function shows(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
   if (outcome.kind !== 'answered') return false;
-  if (sight.kind === 'refusal') return readResponse(request, outcome).refusal === sight.refusal;
+  if (condition.kind === 'refusal') return readResponse(request, outcome).refusal === condition.refusal;
   const response = outcome.answer;
-  if (response.kind === 'sql') return sight.kind === 'rows' && response.rows.length > 0 === sight.present;
-  return response.kind === 'http' && matchesListing(responseView(response), sight);
+  if (response.kind === 'sql') {
+    const hasRows = response.rows.length > 0;
+    return condition.kind === 'rows' && hasRows === condition.present;
+  }
+  return response.kind === 'http' && matchesListing(responseView(response), condition);
 }

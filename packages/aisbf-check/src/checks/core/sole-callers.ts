@@ -1,23 +1,29 @@
 import type { TestCase } from '../../model/test-case.js';
 
-/** Maps each node and route ({@link soleCallerKey}) to the only identity that calls it. This keeps a run within a small budget. */
+/**
+ * Normally every identity calls each of its routes on each node. If the budget is too small for that, only one identity does: the sole caller.
+ * This map holds its id for each node and route ({@link soleCallerKey}).
+ */
 export type SoleCallers = ReadonlyMap<string, string>;
 
 export const soleCallerKey = (node: string, route: string): string => `${node} ${route}`;
 
 interface PlannedCases {
+  /** The test cases of the plan. */
   readonly cells: readonly TestCase[];
+  /** The number of chat completions that the full plan would need. It is set only if the plan was reduced. */
   readonly completionsForAll?: number;
 }
 
 /** Returns the sole callers of a plan that was reduced to fit the budget, or undefined if every identity calls its routes. */
-export function soleCallersIn({ cells, completionsForAll }: PlannedCases): SoleCallers | undefined {
+export function soleCallersIn({ cells: testCases, completionsForAll }: PlannedCases): SoleCallers | undefined {
   if (completionsForAll === undefined) return undefined;
-  const direct = cells.flatMap(({ node, identity, route, entry }): [string, string][] =>
-    node === undefined || identity === undefined || route === undefined || entry !== 'direct'
-      ? []
-      : [[soleCallerKey(node, route), identity]],
-  );
-  // Reversed so that the first entry for a key wins. It comes from `route-matrix`, while `streaming` may use another identity.
-  return new Map(direct.toReversed());
+  const callers = new Map<string, string>();
+  // The list is reversed so that the first test case for a key wins. That is the one of the `route-matrix` check; later checks may use other identities.
+  for (const { node, identity, route, entry } of testCases.toReversed()) {
+    const bypassesBalancer = entry === 'direct';
+    if (!bypassesBalancer || node === undefined || identity === undefined || route === undefined) continue;
+    callers.set(soleCallerKey(node, route), identity);
+  }
+  return callers;
 }

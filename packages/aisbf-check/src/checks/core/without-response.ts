@@ -1,3 +1,8 @@
+/**
+ * Turns a probe (a request of a check) without a usable response into a test result. The outcome of a probe is `answered`, `unanswered`
+ * (it was sent and failed) or `withheld` (it was never sent).
+ */
+
 import type { ResponseView } from '../../contracts/contract.js';
 import { clientRateLimitSchema } from '../../contracts/schemas.js';
 import { destinationName } from '../../model/key.js';
@@ -11,7 +16,8 @@ import { fail, needMissing, notEvaluated, unknown } from './results.js';
 const targetName = (request: ProbeRequest): string => {
   if (request.kind === 'http' || request.kind === 'tls')
     return request.to.kind === 'balancer' ? 'the balancer' : destinationName(request.to);
-  return request.kind === 'sql' ? 'MySQL' : request.kind === 'redis' ? 'Redis' : 'a store';
+  if (request.kind === 'sql') return 'MySQL';
+  return request.kind === 'redis' ? 'Redis' : 'a store';
 };
 
 /** These errors are caused by the connection settings in the cluster file, not by the store (MySQL or Redis). */
@@ -30,10 +36,16 @@ const OUTAGE_DESCRIPTIONS: Partial<Record<ErrorClass, string>> = {
 /** With these errors the store is reachable and rejects only this statement. */
 const QUERY_FAILED: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-error', 'store-locked', 'store-read-only']);
 
+/** Returns the store that a key of the cluster file, such as `mysql.url`, belongs to. */
+function storeOfSetting(setting: string | undefined): string | undefined {
+  if (setting?.startsWith('mysql')) return 'MySQL';
+  return setting?.startsWith('redis') ? 'Redis' : undefined;
+}
+
 /** Returns the result for a failed request to a store. It names the error and the cluster file key of the connection. */
 function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultName: string, evidence: readonly string[]): ProbeResult {
   const { class: errorClass, message, setting } = outcome;
-  const store = setting?.startsWith('mysql') === true ? 'MySQL' : setting?.startsWith('redis') === true ? 'Redis' : defaultName;
+  const store = storeOfSetting(setting) ?? defaultName;
   const data = { class: errorClass, message, ...omitUndefined({ setting }) };
   const access = ACCESS_PROBLEMS[errorClass];
   if (access !== undefined)
@@ -57,6 +69,7 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
     return notEvaluated('withheld', `skipped (${outcome.because}): ${outcome.detail}`, evidence, { because: outcome.because });
   }
   if (outcome.kind === 'answered') return undefined;
+  // The observer is the machine that runs this tool.
   if (outcome.class === 'observer')
     return unknown('observer-failed', `this machine could not send to ${targetName(request)}: ${outcome.message}`, evidence, {
       class: outcome.class,

@@ -1,3 +1,5 @@
+/** The `cross-origin` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
+
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
 import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
@@ -26,6 +28,7 @@ type Result = TestResult<CrossOriginKind>;
 /** Returns a `GET /` as a browser sends it for a script of another site. */
 function crossOriginRequest({ contract }: CheckContext, to: Destination): HttpRequest {
   const parts = { to, bearer: asNobody, method: 'GET', path: contract.endpoints.root.path, headers: { origin: ORIGIN } } as const;
+  // `factors` labels the request with its target and caller, for the diagnosis.
   return { kind: 'http', key: requestKey(parts), effect: 'read', factors: factorsOf(to, asNobody), ...parts };
 }
 
@@ -43,11 +46,12 @@ function* judgeTarget(ctx: CheckContext, to: Destination): Judging<Result> {
   return pass(`Access-Control-Allow-Origin is ${allowedOrigins ?? 'not sent'}`, evidence);
 }
 
-/** `balancer-parity` evaluates the order of these requests, so this check waits for them instead of sending in between. */
-const orderedRoots = (ctx: CheckContext): readonly HttpRequest[] => balancerRoots(ctx).filter(({ inTurn }) => inTurn);
+/** Returns the `GET /` requests that `balancer-parity` sends one after the other. This check waits for them, so that it does not disturb their order. */
+const sequentialBalancerRequests = (ctx: CheckContext): readonly HttpRequest[] => balancerRoots(ctx).filter(({ inTurn }) => inTurn);
 
+/** The balancer fails only if it adds a value itself, which means that no node sends several values. */
 function* judgeBalancer(ctx: CheckContext): Judging<Result> {
-  yield* observeAll(orderedRoots(ctx));
+  yield* observeAll(sequentialBalancerRequests(ctx));
   const result = yield* judgeTarget(ctx, { kind: 'balancer' });
   if (result.status !== 'fail') return result;
   const nodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeTarget(ctx, toNode(id))));
@@ -63,13 +67,15 @@ export const crossOrigin: Check<CrossOriginKind> = defineCheck({
   severity: 'warning',
   version: 1,
   notApplicable: ({ cluster }) => (probedNodes(cluster).length === 0 ? 'every node is drained' : undefined),
+  // The check needs no permissions.
   needs: () => [[]],
+  // Lists the test cases: one for each node, and one for the balancer (`entry`) if there is one.
   cells: ({ cluster }) => [
     ...probedNodes(cluster).map(({ id }) => ({ check: CHECK, node: id })),
     ...(cluster.entry === undefined ? [] : [{ check: CHECK, entry: 'balancer' as const }]),
   ],
   worstCase: ({ node }, ctx) => ({
-    requests: node === undefined ? orderedRoots(ctx).length + probedNodes(ctx.cluster).length + 1 : 1,
+    requests: node === undefined ? sequentialBalancerRequests(ctx).length + probedNodes(ctx.cluster).length + 1 : 1,
     completions: 0,
   }),
   judge: ({ node }, ctx) => (node === undefined ? judgeBalancer(ctx) : judgeTarget(ctx, toNode(node))),

@@ -13,8 +13,10 @@ const CHECK = 'dashboard-session';
 const STICKY = 'sticky';
 
 /**
- * Logs each dashboard account in on each node (part `login`), and tests that each node accepts the sessions of other nodes (`honoured`).
- * If the cluster file declares sticky sessions, it also tests that a session stays valid through the balancer (`sticky`).
+ * Tests dashboard logins. The `part` of a test case selects one of 3 tests for an account:
+ * - `login`: the account can log in on a node.
+ * - `honoured`: the node accepts the sessions that other nodes issued.
+ * - `sticky`: a session stays valid through the balancer. This is tested only if the cluster file declares sticky sessions.
  */
 export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   id: CHECK,
@@ -26,27 +28,32 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     if ((ctx.cluster.dashboards ?? []).length === 0) return noneDeclared('dashboard');
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
+  // The check needs no permissions.
   needs: () => [[]],
+  // Lists the test cases.
   cells({ cluster }) {
     const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
-    return [
-      ...probedNodes(cluster).flatMap(({ id: node }) =>
-        accounts.flatMap((account) => ['login', 'honoured'].map((part) => ({ ...account, node, part }))),
-      ),
-      ...(hasStickySessions(cluster) ? accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY })) : []),
-    ];
+    const nodeCases = probedNodes(cluster).flatMap(({ id: node }) =>
+      accounts.flatMap((account) => ['login', 'honoured'].map((part) => ({ ...account, node, part }))),
+    );
+    if (!hasStickySessions(cluster)) return nodeCases;
+    const stickyCases = accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY }));
+    return [...nodeCases, ...stickyCases];
   },
   // The test cases of one account share their logins and session requests.
   sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
+  // Each target gets 1 login, followed by requests with a session. A node is shown the sessions of up to `MAX_ANCHORS` nodes.
   worstCase: ({ part }, ctx) => ({
     requests: part === STICKY ? 1 + SESSION_CONNECTIONS : probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS),
     completions: 0,
   }),
+  // Evaluates one test case. The generator yields the requests that the runner must send.
   *judge({ node = '', identity, part }, ctx) {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);
     if (part === STICKY) return yield* judgeSticky(ctx, account);
     const login = yield* judgeLogin(ctx, node, account);
-    return part === 'login' || login.status === 'not-applicable' ? login : yield* judgeHonoured(ctx, node, account);
+    if (part === 'login' || login.status === 'not-applicable') return login;
+    return yield* judgeHonoured(ctx, node, account);
   },
 });

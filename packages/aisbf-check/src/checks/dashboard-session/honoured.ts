@@ -14,29 +14,34 @@ function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
   return groups.find(({ nodes }) => nodes.length * 2 > nodeCount);
 }
 
-/** Tests whether a node accepts the sessions issued by other nodes (`anchors`). If nodes disagree, those outside the majority fail. */
+/**
+ * Tests whether a node accepts (honours) the dashboard sessions that a few nodes (the anchors) issued. Nodes that accept the same sessions
+ * form a group, and those outside the majority group fail. The generator yields requests for the runner to send.
+ */
 export function* judgeHonoured(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const { anchors, accepted, groups } = yield* sessionsOf(ctx, account);
   const outcome = accepted.get(node);
+  // The node's sessions could not be tested. `verdict` is the test result that says why.
   if (outcome?.kind === 'ended') return outcome.verdict;
-  const honours = outcome?.value ?? [];
-  const evidence = anchors.map((from) => sessionRequest(ctx, node, account, from).key);
-  const otherIssuers = anchors.filter((from) => from !== node).join(', ');
-  const refused = anchors.filter((from) => !honours.includes(from));
-  if (refused.length === 0)
+  const acceptedIssuers = outcome?.value ?? [];
+  const evidence = anchors.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
+  const otherIssuers = anchors.filter((issuer) => issuer !== node).join(', ');
+  const refusedIssuers = anchors.filter((issuer) => !acceptedIssuers.includes(issuer));
+  if (refusedIssuers.length === 0)
     return otherIssuers === ''
       ? unknown('inconclusive', `no node other than ${node} issued a session`, evidence, { because: 'nobody-to-compare-with' })
-      : pass(`${node} accepts sessions of ${otherIssuers}`, evidence, { honours, anchors });
-  if (hasStickySessions(ctx.cluster) && !refused.includes(node))
-    return notApplicable('inconclusive', `${node} accepts no session of ${refused.join(', ')}, and sessions are sticky`, evidence, {
+      : pass(`${node} accepts sessions of ${otherIssuers}`, evidence, { honours: acceptedIssuers, anchors });
+  // With sticky sessions a client stays on one node, so a node needs to accept only its own sessions.
+  if (hasStickySessions(ctx.cluster) && !refusedIssuers.includes(node))
+    return notApplicable('inconclusive', `${node} accepts no session of ${refusedIssuers.join(', ')}, and sessions are sticky`, evidence, {
       because: 'sticky-sessions',
     });
 
-  const data = { honours, anchors, groups: groups.map(({ nodes }) => nodes) };
+  const data = { honours: acceptedIssuers, anchors, groups: groups.map(({ nodes }) => nodes) };
   const majority = majorityOf(groups);
   if (majority === undefined)
     return fail('differs-no-majority', `${node} accepts no session of ${otherIssuers}, and the nodes have no majority`, evidence, data);
   return majority.nodes.includes(node)
     ? pass(`${node} accepts what most nodes accept`, evidence, data)
-    : fail('session-refused', `${node} accepts no session of ${refused.join(', ')}`, evidence, data);
+    : fail('session-refused', `${node} accepts no session of ${refusedIssuers.join(', ')}`, evidence, data);
 }

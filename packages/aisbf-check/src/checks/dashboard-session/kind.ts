@@ -2,14 +2,15 @@
 export interface DashboardSessionKind {
   readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'differs-no-majority';
   readonly data: {
-    /** The nodes whose sessions were presented to every node. */
+    /** The nodes on which the check logged in. It presented their session cookies to every node. */
     readonly anchors: readonly string[];
-    /** The anchors whose sessions this node accepts. */
+    /** Those of the `anchors` whose sessions the tested node accepts. */
     readonly honours: readonly string[];
     /** The nodes, grouped by the sessions that they accept. */
     readonly groups: readonly (readonly string[])[];
-    /** How many requests through the balancer lost their session, and how many were sent. */
+    /** The number of requests through the balancer that lost their session. */
     readonly lost: number;
+    /** The number of requests that were sent through the balancer. */
     readonly of: number;
   };
 }

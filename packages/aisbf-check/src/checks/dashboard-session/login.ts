@@ -9,18 +9,20 @@ import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import type { DashboardSessionKind } from './kind.js';
 
-/** Tests whether an account can log in to the dashboard of a node. */
+/** Tests whether an account can log in to the dashboard of a node. The generator yields requests for the runner to send. */
 export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const request = loginRequest(ctx, node, account);
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
   const evidence = [request.key];
-  const meaning = loginMeaning(view, headers['location']);
-  if (meaning === 'logged-in') return pass(`${account.id} can log in to the dashboard of ${node}`, evidence, { status });
-  if (meaning === 'refused') return fail('login-failed', `${node} rejects the login of ${account.id}`, evidence, { status });
-  const closed = yield* closedDashboards(ctx, account);
-  if (closed !== undefined) return closed;
+  const loginResult = loginMeaning(view, headers['location']);
+  if (loginResult === 'logged-in') return pass(`${account.id} can log in to the dashboard of ${node}`, evidence, { status });
+  if (loginResult === 'refused') return fail('login-failed', `${node} rejects the login of ${account.id}`, evidence, { status });
+  // If the dashboards are deliberately blocked, this returns the result that says so.
+  const blockedResult = yield* closedDashboards(ctx, account);
+  if (blockedResult !== undefined) return blockedResult;
   const summary = `${node} returns ${status} to the login of ${account.id}`;
+  // A node responds to a login with a page (200) or a redirect (303). With these statuses, only the content can be wrong.
   return status === 200 || status === 303
     ? fail('garbage', `${summary}, with an unexpected body`, evidence, { status })
     : fail('unexpected-status', summary, evidence, { status, expected: 303 });

@@ -1,3 +1,8 @@
+/**
+ * Finds out which nodes accept each other's dashboard sessions. The `Judging` generators yield requests for the runner to send.
+ * `end` stops a test case with a result, and `attempt` catches that result instead.
+ */
+
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
 import { sessionMeaning } from '../../contracts/dashboard.js';
 import type { CheckContext } from '../core/check.js';
@@ -9,7 +14,7 @@ import { sessionRequest } from '../probes/dashboard.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
-/** An anchor is a node whose session is presented to all nodes. 3 are enough for a majority and keep the number of requests linear. */
+/** An anchor is a node whose session is presented to all nodes. 3 anchors are enough to find a majority, at 3 requests for each node. */
 export const MAX_ANCHORS = 3;
 
 /** Returns whether `node` accepts the session that `issuer` created. Ends the test case if the response shows neither. */
@@ -17,8 +22,8 @@ function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, is
   const request = sessionRequest(ctx, node, account, issuer);
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
-  const meaning = sessionMeaning(view, headers['location']);
-  if (meaning !== 'unknown') return meaning === 'honoured';
+  const sessionState = sessionMeaning(view, headers['location']);
+  if (sessionState !== 'unknown') return sessionState === 'honoured';
   const summary = `${request.path} returned ${status} to a session`;
   return end(
     status === 200 || status === 303
@@ -29,7 +34,8 @@ function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, is
 
 /** Returns the anchors whose sessions the node accepts. */
 function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount, anchors: readonly string[]): Judging<readonly string[]> {
-  yield* observeAll(anchors.map((from) => sessionRequest(ctx, node, account, from)));
+  // Sends all requests at once. The loop then reads the stored responses.
+  yield* observeAll(anchors.map((issuer) => sessionRequest(ctx, node, account, issuer)));
   const accepted: string[] = [];
   for (const issuer of anchors) if (yield* accepts(ctx, node, account, issuer)) accepted.push(issuer);
   return accepted;
@@ -62,13 +68,16 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
   return [...groups.values()];
 }
 
-/** Logs an account in and presents the sessions of the first nodes that accept the login to all nodes. Ends the test case if none does. */
+/**
+ * Logs an account in, takes the first nodes that accept the login as anchors, and presents their sessions to all nodes. Ends the test case
+ * if no node accepts the login. `shared` runs this once per account for all test cases.
+ */
 export const sessionsOf = shared(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Sessions> {
-    const open = yield* openDashboards(ctx, account);
-    if (open.value.length === 0) end(needMissing('a session', `no node accepts the login of ${account.id}`));
-    const anchors = open.value.slice(0, MAX_ANCHORS);
+    const { value: nodesWithLogin } = yield* openDashboards(ctx, account);
+    if (nodesWithLogin.length === 0) end(needMissing('a session', `no node accepts the login of ${account.id}`));
+    const anchors = nodesWithLogin.slice(0, MAX_ANCHORS);
     const outcomes = yield* together(
       probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, Attempt<readonly string[]>]> {
         return [id, yield* attempt(acceptedBy(ctx, id, account, anchors))];

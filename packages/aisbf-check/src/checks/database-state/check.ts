@@ -13,7 +13,7 @@ const CHECK = 'database-state';
 /** An upper bound of the number of tables that the checks read. */
 const MAX_TABLES = 8;
 
-/** The test cases of this check, each with the maximum number of requests that it sends. */
+/** The test cases of this check, by their name (`part`), each with the maximum number of requests that it sends. */
 const MAX_REQUESTS_BY_PART = {
   connections: 3,
   locks: 4 + MAX_TABLES,
@@ -32,12 +32,16 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+  // The check needs no permissions.
   needs: () => [[]],
+  // Lists the test cases.
   cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
   worstCase({ part }, ctx) {
     if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
     const completions = maxUsageChats(ctx);
-    return { requests: MAX_REQUESTS_BY_PART[part] + tableRequests(ctx) + 3 * completions + Math.min(1, completions), completions };
+    // Each chat comes with a count of the usage rows before and after it. If there are chats, one final count may follow.
+    const usageRequests = 3 * completions + Math.min(1, completions);
+    return { requests: MAX_REQUESTS_BY_PART[part] + tableRequests(ctx) + usageRequests, completions };
   },
   judge({ part }, ctx) {
     if (part === 'connections') return judgeConnections();

@@ -12,23 +12,27 @@ import { numericMysqlVariable } from './variables.js';
 
 /**
  * Tests whether MySQL hit its connection limit during the run: it refused one of this tool's accounts, or its own counter of refusals rose.
- * Nodes open connections all the time, so the limit makes their requests fail intermittently.
+ * Nodes open connections all the time, so the limit makes their requests fail intermittently. The generator yields queries for the runner to send.
  */
 export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
-  const [first, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
+  const [firstStatus, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
+  // Waits until the other checks are done, so that the 2 status queries enclose the run.
   const responses = yield* afterAll();
   const [refusal] = refusalsFor(responses, 'store-connection-limit');
-  const last = yield* observe(connectionsRequest('last'));
+  const lastStatus = yield* observe(connectionsRequest('last'));
   const refusalCount = (status: Observation | undefined): number | undefined =>
     status && numericMysqlVariable(status, 'connection_errors_max_connections');
-  const refused = Math.max(0, (refusalCount(last) ?? 0) - (refusalCount(first) ?? refusalCount(last) ?? 0));
+  const refusalsAtEnd = refusalCount(lastStatus) ?? 0;
+  const refusalsAtStart = refusalCount(firstStatus) ?? refusalsAtEnd;
+  const refused = Math.max(0, refusalsAtEnd - refusalsAtStart);
   const maxConnections = settings && numericMysqlVariable(settings, 'max_connections');
-  const openConnections = numericMysqlVariable(last, 'threads_connected');
+  const openConnections = numericMysqlVariable(lastStatus, 'threads_connected');
   const data = {
     refused,
     ...omitUndefined({ maxConnections, openConnections }),
   };
   if (refusal !== undefined) {
+    // `setting` is the key in the cluster file whose account was refused, such as `mysql.url`.
     const { message, setting = '' } = refusal.outcome;
     return fail('connection-limit', `MySQL accepts no more connections by ${setting}: ${message}`, [refusal.evidence], {
       ...data,
@@ -36,11 +40,12 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
       setting,
     });
   }
-  const evidence = [last.question.key];
+  const { question: lastRequest, outcome: lastOutcome } = lastStatus;
+  const evidence = [lastRequest.key];
   if (refused > 0) return fail('connection-limit', `MySQL refused ${refused} connections during the run`, evidence, data);
-  return (
-    withoutResponse(last.question, last.outcome) ??
-    (first && judgeInterruptions(first, last, responses)) ??
-    pass('MySQL stayed below its connection limit', evidence, data)
-  );
+  const noResponse = withoutResponse(lastRequest, lastOutcome);
+  if (noResponse !== undefined) return noResponse;
+  // The same status queries also show restarts and aborted statements.
+  const interruption = firstStatus && judgeInterruptions(firstStatus, lastStatus, responses);
+  return interruption ?? pass('MySQL stayed below its connection limit', evidence, data);
 }

@@ -19,26 +19,32 @@ const COUNTERS = [
 
 /** If more errors than this all come from one node, that node is the suspect rather than MySQL. */
 const MAX_ERRORS_ON_ONE_NODE = 3;
+/** A single abort may be unrelated to the errors of the nodes. */
+const MIN_ABORTS = 2;
 
 /**
- * Compares MySQL's status at the start and end of the run. Returns a failure if it restarted, or if it aborted work while nodes returned
- * errors. A watchdog that makes no request fail is not reported.
+ * Compares MySQL's status at the start (`first`) and end (`last`) of the run. Returns a failure if MySQL restarted, or if it aborted work
+ * while nodes returned errors. Aborts that made no request fail are not reported.
  */
 export function judgeInterruptions(first: Observation, last: Observation, responses: Responses): TestResult<DatabaseStateKind> | undefined {
-  const evidence = [last.question.key, first.question.key];
+  const evidence = [last, first].map(({ question: request }) => request.key);
   const uptime = numericMysqlVariable(last, 'uptime');
+  const msBetweenQueries = last.atMs - first.atMs - first.durationMs;
   // Uptime is in whole seconds, so 1 is added for rounding.
-  if (uptime !== undefined && 1000 * (uptime + 1) < last.atMs - first.atMs - first.durationMs)
+  if (uptime !== undefined && 1000 * (uptime + 1) < msBetweenQueries)
     return fail('restarted', `at the end of the run MySQL had been up for ${uptime} s`, evidence);
   const errors = internalErrorsIn(responses);
-  const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
-  if (errors.length === 0 || (nodes.size < 2 && errors.length > MAX_ERRORS_ON_ONE_NODE)) return undefined;
+  const failingNodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
+  const isOneNodeAtFault = failingNodes.size < 2 && errors.length > MAX_ERRORS_ON_ONE_NODE;
+  if (errors.length === 0 || isOneNodeAtFault) return undefined;
   for (const { code, names, what } of COUNTERS) {
-    const increases = names.map(
-      (name) => (numericMysqlVariable(last, name) ?? 0) - (numericMysqlVariable(first, name) ?? Number.POSITIVE_INFINITY),
-    );
+    const increases = names.map((name) => {
+      const [before, after] = [numericMysqlVariable(first, name), numericMysqlVariable(last, name)];
+      return before === undefined ? 0 : (after ?? 0) - before;
+    });
     const rise = sum(increases.filter((increase) => increase > 0));
-    if (rise >= Math.max(2, errors.length))
+    // The aborts explain the errors only if there are at least as many of them.
+    if (rise >= Math.max(MIN_ABORTS, errors.length))
       return fail(
         code,
         `MySQL counted ${rise} ${what} during the run, and nodes failed ${errors.length} of its requests with HTTP 500`,

@@ -30,6 +30,7 @@ export interface DatabaseStateKind {
     readonly tables: readonly string[];
     /** The only node whose chats leave no usage rows. */
     readonly faultyNode: string;
+    /** Whether the chats of one node lose their usage rows (`by-kind`), or chats on any node (`some`). */
     readonly failurePattern: PatternName;
     /** True if the lock blocks reads as well as writes. */
     readonly blocksReads: boolean;
@@ -44,11 +45,15 @@ export interface DatabaseStateKind {
     /** The fastest node response that needs a token lookup in MySQL, and the fastest that does not. */
     readonly lookUpMs: number;
     readonly otherMs: number;
-    /** True if MySQL is slow only at times. Then `late` out of `of` identical statements were late, and nodes were late `lateNodes` times. */
+    /** True if MySQL is slow only at times. */
     readonly stalls: boolean;
+    /** How MySQL is slow: always, only when connecting, or in pauses. */
     readonly delay: PatternName;
+    /** The number of identical statements that were late during stalls. */
     readonly late: number;
+    /** The number of identical statements that were sent. */
     readonly of: number;
+    /** How often nodes were late on requests that need MySQL. */
     readonly lateNodes: number;
   };
 }

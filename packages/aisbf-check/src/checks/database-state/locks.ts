@@ -1,3 +1,8 @@
+/**
+ * Detects locked tables in MySQL. The `Judging` generators yield requests for the runner to send. A `bracket` is a multi-step request:
+ * it writes test rows (`setup`), sends HTTP requests (`stimuli`), and removes the rows again (`teardown`).
+ */
+
 import type { ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { afterAll, type Judging, observe, observeAll } from '../core/judging.js';
@@ -9,11 +14,13 @@ import type { DatabaseStateKind } from './kind.js';
 import { refusalsFor } from './refusals.js';
 import { lookUpRequest, tableRequest } from './requests.js';
 
+/** Copies a statement with a new key, so that the runner sends it again. */
 const onNewConnection = (statement: SqlRequest): SqlRequest => ({ ...statement, key: `${statement.key} again`, fresh: true });
 
 /** Repeats a blocked statement at the end of the run and returns whether it succeeds now. A backup, for example, holds its lock briefly. */
 function* isReleased(request: ProbeRequest): Judging<boolean> {
-  if (request.kind !== 'sql' && (request.kind !== 'bracket' || request.setup.length === 0)) return false;
+  const isWrite = request.kind === 'bracket' && request.setup.length > 0;
+  if (request.kind !== 'sql' && !isWrite) return false;
   const retry =
     request.kind === 'sql'
       ? onNewConnection(request)
@@ -32,11 +39,12 @@ function* isReleased(request: ProbeRequest): Judging<boolean> {
  * does not say which one is locked.
  */
 export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
-  const lookUp = yield* observe(lookUpRequest);
-  const blocked = refusalsFor(yield* afterAll(), 'store-locked');
+  // This query reads the tables of a token lookup, so that at least one statement of the run depends on them.
+  const { question: lookup, outcome: lookupOutcome } = yield* observe(lookUpRequest);
+  const responsesOfAllChecks = yield* afterAll();
+  const blocked = refusalsFor(responsesOfAllChecks, 'store-locked');
   const [first] = blocked;
-  if (first === undefined)
-    return withoutResponse(lookUp.question, lookUp.outcome) ?? pass('no statement waited for a lock', [lookUp.question.key]);
+  if (first === undefined) return withoutResponse(lookup, lookupOutcome) ?? pass('no statement waited for a lock', [lookup.key]);
   const candidateTables = [...new Set(blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];
   const reads = yield* observeAll(candidateTables.map(tableRequest));
   const isLocked = (index: number): boolean => {
@@ -48,7 +56,8 @@ export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
   // Row locks block only writers. The first table in such a statement is the one that it changes.
   const writtenTables = blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql).slice(0, 1)));
   const tables = blocksReads ? unreadableTables : [...new Set(writtenTables)];
-  if (yield* isReleased((blocked.find(({ statements }) => statements.length > 0) ?? first).request))
+  const toRetry = blocked.find(({ statements }) => statements.length > 0) ?? first;
+  if (yield* isReleased(toRetry.request))
     return fail(
       'lock-released',
       `a statement on ${tables.join(', ')} waited for a lock, and succeeded at the end of the run`,

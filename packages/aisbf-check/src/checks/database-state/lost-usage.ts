@@ -1,3 +1,8 @@
+/**
+ * A node writes one usage row to MySQL for each chat. This file finds out whether missing rows are the fault of one node.
+ * The `Judging` generators yield requests for the runner to send.
+ */
+
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
@@ -10,18 +15,20 @@ import { risenBy, rowsBefore, usageProbe } from '../scenarios/usage-probe.js';
 import { completionRoute, countedRoute, usageCount } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 
-/** With 3 rounds, random row loss looks like a single node's fault in about 1% of runs. */
+/** Each round sends one chat to every node. With 3 rounds, random row loss looks like a single node's fault in only about 1% of runs. */
 const ROUNDS = 3;
 /** The chats are sent sequentially, so larger clusters are skipped. */
 const MAX_NODES = 8;
 /** A short wait is enough, because the other usage rows of this run appeared immediately. */
 const ROW_WAIT_MS = 1000;
-/** This allows for replication lag as long as the time that a node may take to show a change. */
+/** How long to wait for a lagging replica. It equals the time that a node may take to show a change. */
 const REPLICA_LAG_MS = 5000;
 
+/** Returns the nodes to send chats to, or none if extra chats are not possible or could not single out a node. */
 function nodesToCount(ctx: CheckContext) {
   const nodes = probedNodes(ctx.cluster);
-  return mayRepeat(ctx) && countedRoute(ctx) !== undefined && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
+  const canCountChats = mayRepeat(ctx) && countedRoute(ctx) !== undefined;
+  return canCountChats && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
 }
 
 /** Returns the maximum number of chats. The usage rows are counted before and after each one. */
@@ -34,15 +41,19 @@ interface ChatCount {
   readonly rowsBefore: number | undefined;
 }
 
+/** Sends the rounds until one loses no row. Returns an empty list if a chat fails or cannot be counted. */
 function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
   const counted: ChatCount[] = [];
   for (let round = 1; round <= ROUNDS; round += 1) {
     for (const { id: node } of nodesToCount(ctx)) {
       const probe = usageProbe(ctx, node, { nth: `usage of ${round}`, withinMs: ROW_WAIT_MS });
       if (probe === undefined) return [];
+      // The `bracket` counts the rows, sends the chat, and counts again.
       const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
       const newRows = risenBy(outcome);
-      if (newRows === undefined || (yield* chatResult(ctx, probe.chat)).status !== 'pass') return [];
+      if (newRows === undefined) return [];
+      const chatOutcome = yield* chatResult(ctx, probe.chat);
+      if (chatOutcome.status !== 'pass') return [];
       counted.push({ node, key: probe.bracket.key, isLost: newRows === 0, rowsBefore: rowsBefore(outcome) });
     }
     if (!counted.some(({ isLost }) => isLost)) break;
@@ -65,10 +76,14 @@ function* cameLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<bo
 export function* judgeLostUsage(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
   const counted = yield* sendCountedChats(ctx);
   const lost = counted.filter(({ isLost }) => isLost);
-  const [first, second] = lost;
-  if (first === undefined || second === undefined || lost.length === counted.length || (yield* cameLate(ctx, counted))) return undefined;
-  const [evidence, tables] = [lost.map(({ key }) => key), ['user_token_usage']];
-  if (counted.some(({ node, isLost }) => isLost !== (node === first.node)))
+  const [first] = lost;
+  // A single lost row may be chance. If all rows are lost, the counts cannot distinguish the nodes.
+  if (first === undefined || lost.length < 2 || lost.length === counted.length) return undefined;
+  if (yield* cameLate(ctx, counted)) return undefined;
+  const evidence = lost.map(({ key }) => key);
+  const tables = ['user_token_usage'];
+  const isOneNodeAtFault = counted.every(({ node, isLost }) => (node === first.node ? isLost : !isLost));
+  if (!isOneNodeAtFault)
     return fail('usage-lost', `${lost.length} of ${counted.length} completed chats left no usage row`, evidence, {
       tables,
       failurePattern: 'some',

@@ -6,6 +6,7 @@ import type { Responses } from '../core/judging.js';
 interface Refusal {
   readonly outcome: Extract<Outcome, { kind: 'unanswered' }>;
   readonly request: ProbeRequest;
+  /** The key of the request, which a test result cites as its evidence. */
   readonly evidence: string;
   /** The statements that may have been refused. For a multi-step probe (`bracket`), these are its setup writes. */
   readonly statements: readonly SqlRequest[];
@@ -16,11 +17,13 @@ function statementsOf(request: ProbeRequest): readonly SqlRequest[] {
   return request.kind === 'bracket' ? request.setup : [];
 }
 
-/** Returns the MySQL probes of all checks that failed with this error class. */
+/** Returns the MySQL requests of all checks that failed with this error class. */
 export function refusalsFor(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
-  return [...responses.all()].flatMap(({ question: request, outcome }) =>
-    outcome.kind === 'unanswered' && outcome.class === errorClass && outcome.setting?.startsWith('mysql') === true
-      ? [{ outcome, request, evidence: request.key, statements: statementsOf(request) }]
-      : [],
-  );
+  const refusals: Refusal[] = [];
+  for (const { question: request, outcome } of responses.all()) {
+    if (outcome.kind !== 'unanswered' || outcome.class !== errorClass) continue;
+    // `setting` is the key of the connection in the cluster file, such as `mysql.url`.
+    if (outcome.setting?.startsWith('mysql')) refusals.push({ outcome, request, evidence: request.key, statements: statementsOf(request) });
+  }
+  return refusals;
 }

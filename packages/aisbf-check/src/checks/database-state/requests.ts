@@ -1,10 +1,12 @@
+/**
+ * The SQL requests of the `database-state` check. Each request has a key, which is derived from its SQL, and equal keys are sent only once.
+ * `nth` gives a repetition a key of its own. `asks` holds a former version of the SQL to derive the key from, so that old run records still match.
+ */
+
 import type { SqlRequest } from '../../model/probe-request.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/**
- * Reads the open connections and the counters of refused and aborted work. Any account may do this. Here and below, `asks` is the earlier
- * SQL that the probe's key is derived from, so that stored records still match.
- */
+/** Reads the open connections and the counters of refused and aborted work, at the start or end of the run. Any account may do this. */
 export const connectionsRequest = (when: 'first' | 'last'): SqlRequest =>
   sqlRequest({
     title: `its connections, ${when} reading`,
@@ -16,7 +18,7 @@ export const connectionsRequest = (when: 'first' | 'last'): SqlRequest =>
 /** Reads the connection limit and the read-only flags. A server omits the variables that it does not have. */
 export const settingsRequest = sqlRequest({
   title: 'its connection limit and whether it is read-only',
-  // From `version` on, only `changes` and `gate --against` read them.
+  // The variables from `version` to the end of the list are used only by the commands `changes` and `gate --against`.
   sql: "SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'read_only', 'super_read_only', 'innodb_read_only', 'version', 'hostname', 'server_id', 'sql_mode', 'time_zone', 'wait_timeout', 'require_secure_transport', 'port', 'server_uuid', 'server_uid')",
   asks: {
     sql: "SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'read_only', 'super_read_only', 'innodb_read_only')",

@@ -1,3 +1,8 @@
+/**
+ * Tests whether MySQL is slow. The `Judging` generators yield requests for the runner to send. Each `Observation` that they get back holds
+ * the request (`question`) and its outcome. The evidence of a result lists the keys of the requests that it is based on.
+ */
+
 import type { Observation } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -12,10 +17,13 @@ import type { DatabaseStateKind } from './kind.js';
 import { loginRequest, speedRequest } from './requests.js';
 import { judgeStalls } from './stalls.js';
 
-/** Several sequential readings keep one slow moment of the server or this machine from deciding the result. */
+/** The maximum number of timed statements. Several of them keep one slow moment of the server or this machine from deciding the result. */
 export const MAX_READINGS = 9;
 /** MySQL must be this many times slower than other targets, because a busy machine or a slow network delays all of them alike. */
 const MIN_SLOWDOWN_FACTOR = 3;
+/** This many statements in a row that are clearly fast rule out general slowness. */
+const FAST_STREAK = 3;
+const CLEARLY_FAST_MS = SLOW_THRESHOLDS_MS.response / 4;
 
 const median = (values: readonly number[]): number | undefined => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
@@ -53,42 +61,39 @@ function fastestNodeResponses(
   ctx: CheckContext,
   responses: Responses,
 ): { readonly lookUpMs: number | undefined; readonly otherMs: number | undefined } {
-  const durations = [...responses.all()].flatMap(({ question: request, outcome }) =>
-    request.kind === 'http' &&
-    request.to.kind === 'node' &&
-    request.chat === undefined &&
-    outcome.kind === 'answered' &&
-    outcome.answer.kind === 'http' &&
+  const durations = [...responses.all()].flatMap(({ question: request, outcome }) => {
+    if (request.kind !== 'http' || request.to.kind !== 'node' || request.chat !== undefined) return [];
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return [];
     // A server error means that the node gave up on its database, so its time says nothing about slowness.
-    outcome.answer.status < 500
-      ? [{ isLookUp: needsLookUp(ctx, request), ms: outcome.answer.headersMs }]
-      : [],
-  );
-  const durationsOf = (isLookUp: boolean): readonly number[] => durations.filter((one) => one.isLookUp === isLookUp).map(({ ms }) => ms);
-  return { lookUpMs: quickest(durationsOf(true)), otherMs: quickest(durationsOf(false)) };
+    if (outcome.answer.status >= 500) return [];
+    return [{ isLookUp: needsLookUp(ctx, request), ms: outcome.answer.headersMs }];
+  });
+  const withLookUp = durations.filter(({ isLookUp }) => isLookUp).map(({ ms }) => ms);
+  const withoutLookUp = durations.filter(({ isLookUp }) => !isLookUp).map(({ ms }) => ms);
+  return { lookUpMs: quickest(withLookUp), otherMs: quickest(withoutLookUp) };
 }
 
-/** Returns the fastest Redis response as a control. If Redis is slow from this machine too, MySQL is not the cause. */
+/** Returns the fastest Redis response, for comparison. If Redis is slow from this machine too, MySQL is not the cause. */
 const redisMs = (responses: Responses): number | undefined =>
   quickest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
 
 /** Tests whether MySQL slows the nodes down: it is slow itself, nodes are slow on requests that need it, and other targets are fast. */
 export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
-  const readings: number[] = [];
+  const statementDurations: number[] = [];
   const evidence: string[] = [];
   for (let nth = 0; nth < MAX_READINGS; nth++) {
-    const reading = yield* observe(speedRequest(nth));
-    const noResponse = withoutResponse(reading.question, reading.outcome);
+    const observation = yield* observe(speedRequest(nth));
+    const noResponse = withoutResponse(observation.question, observation.outcome);
     if (noResponse !== undefined) return noResponse;
-    evidence.push(reading.question.key);
-    readings.push(tookMs(reading) ?? 0);
-    // 3 fast readings in a row are enough to rule out general slowness.
-    if (nth >= 2 && readings.slice(-3).every((ms) => ms < SLOW_THRESHOLDS_MS.response / 4)) break;
+    evidence.push(observation.question.key);
+    statementDurations.push(tookMs(observation) ?? 0);
+    if (statementDurations.length >= FAST_STREAK && statementDurations.slice(-FAST_STREAK).every((ms) => ms < CLEARLY_FAST_MS)) break;
   }
   const { connectMs: newConnectionMs, evidence: logins } = yield* measureLogins();
   evidence.push(...logins);
+  // Waits for the traffic of the other checks, which shows how fast the nodes respond.
   const responses = yield* afterAll();
-  const statementMs = median(readings) ?? 0;
+  const statementMs = median(statementDurations) ?? 0;
   const ms = Math.max(statementMs, newConnectionMs);
   if (!isSlow(statementMs, 'response') && !isSlow(newConnectionMs, 'mysqlLogin'))
     return (yield* judgeStalls(ctx, responses)) ?? pass(`MySQL responds within ${ms} ms`, evidence, { ms });
@@ -99,8 +104,10 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     connectMs: newConnectionMs,
     ...omitUndefined({ lookUpMs, otherMs }),
   };
-  const controlMs = Math.min(...[otherMs, redisMs(responses)].filter((one) => one !== undefined));
-  if (lookUpMs === undefined || !isSlow(ms, 'response', controlMs, MIN_SLOWDOWN_FACTOR) || lookUpMs < ms / 2) {
+  const baselineMs = Math.min(...[otherMs, redisMs(responses)].filter((duration) => duration !== undefined));
+  const isSlowerThanOtherTargets = isSlow(ms, 'response', baselineMs, MIN_SLOWDOWN_FACTOR);
+  const mayDelayNodes = lookUpMs !== undefined && lookUpMs >= ms / 2;
+  if (!isSlowerThanOtherTargets || !mayDelayNodes) {
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
     // The slow logins may have coincided with stalls.
     const stalls = isSlow(statementMs, 'response') ? undefined : yield* judgeStalls(ctx, responses);

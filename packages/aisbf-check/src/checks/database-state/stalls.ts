@@ -1,3 +1,9 @@
+/**
+ * Detects intermittent stalls of MySQL in 2 steps. First, the traffic of the run is searched for signs of stalls. If there are any, extra
+ * rounds of requests confirm them. A token lookup is a request for which a node must query MySQL. `moments` counts separate periods of
+ * lateness. The `Judging` generators yield requests (probes) for the runner to send.
+ */
+
 import { groupBy } from 'es-toolkit';
 import { type Exchange, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
@@ -24,28 +30,30 @@ const MIN_LATE_PERIODS = 2;
 const MAX_ROUNDS = 60;
 const MAX_QUIET_ROUNDS = 20;
 const ROUND_INTERVAL_MS = 200;
-/** The maximum number of statements while the run observes its nodes. A longer observation spreads them out. */
+/** A run keeps observing the cluster for `observeMs`. At most this many watch statements are spread over that time. */
 const MAX_WATCHES = 40;
-/** If chats may have waited for MySQL, this many statements (about 2 s) are sent even after the observation has ended. */
+/** If chats may have waited for MySQL, this many watch statements (about 2 s) are sent even after `observeMs` has passed. */
 const MIN_WATCHES = 8;
 /** This many late statements, together with this many late node responses, rule out chance. */
 const MIN_LATE_STATEMENTS = 4;
 const MIN_LATE_LOOKUPS = 2;
 
-/** The maximum number of requests for detecting stalls. */
+/** The maximum number of requests for detecting stalls. A round has 3 requests. */
 export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_WATCHES;
 
 /** Returns the time span of a probe. For a statement it excludes the time to connect. */
 function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): Span & { readonly key: string } {
-  const ms = outcome.kind !== 'answered' ? 0 : outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
+  let ms = 0;
+  if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
   return { key, fromMs: atMs, toMs: atMs + ms };
 }
 
-/** The probes of one round: a node's page that needs no database (the control), a SQL statement, and a token lookup through the node. */
+/** The probes of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
 type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
 
-/** Finds the pauses of the statements or of the token lookups, compared with the control page of the same round. */
+/** Finds the pauses of the statements or of the token lookups, compared with the page of the same round. */
 function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
+  // Each page is moved to the start time of its round's probe, so that the two count as simultaneous.
   const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[probe].atMs }));
   return pausesOf(
     rounds.map((round) => spanOf(round[probe])),
@@ -68,7 +76,7 @@ function usualDurationMs(lookups: readonly Exchange[]): number {
 }
 
 /** True if confirmation is worthwhile: requests that need MySQL were late in several periods, or no other check sent such requests. */
-function isSuspect(ctx: CheckContext, responses: Responses): boolean {
+function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const exchanges = httpExchanges(responses.all());
   const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
   if (lookups.length === 0) return true;
@@ -80,6 +88,7 @@ function isSuspect(ctx: CheckContext, responses: Responses): boolean {
   const lateFromMs = usualDurationMs(comparable) + LATE_NODE_MS;
   const late = comparable.filter(({ tookMs }) => tookMs >= lateFromMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
+  // `lateAlone` returns the lookups that paused while other requests went through.
   const hasPaused = lateAlone(late, responded.map(spanOf), PAUSE_MS).length > 1;
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || momentsOf(late) >= MIN_LATE_PERIODS;
 }
@@ -101,9 +110,12 @@ function* pausesWhileObserved(ctx: CheckContext, responses: Responses): Judging<
   const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_WATCHES);
   let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
   const minWatches = haveChatsPaused(responses) ? MIN_WATCHES : 0;
-  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES && (nth < minWatches || nowMs + pauseMs < observeMs); nth += 1) {
+  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES; nth += 1) {
+    const isTimeLeft = nowMs + pauseMs < observeMs;
+    if (!isTimeLeft && nth >= minWatches) break;
     const observation = yield* observe({ ...lookUpAgain(`watch-${nth}`), pauseMs, isOptional: true });
-    if (observation.outcome.kind === 'withheld') break;
+    const wasSkipped = observation.outcome.kind === 'withheld';
+    if (wasSkipped) break;
     if (lengthOf(spanOf(observation)) >= PAUSE_MS) return true;
     nowMs = observation.atMs + observation.durationMs;
   }
@@ -130,25 +142,25 @@ function nodeRequestsFor(ctx: CheckContext, round: number): readonly HttpRequest
  */
 export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
   if (nodeRequestsFor(ctx, 0).length === 0) return undefined;
-  const needsConfirmation = isSuspect(ctx, responses) || (yield* pausesWhileObserved(ctx, responses));
+  const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pausesWhileObserved(ctx, responses));
   if (!needsConfirmation) return undefined;
   const rounds: Round[] = [];
-  for (let lastLateRound = 0; rounds.length < MAX_ROUNDS && rounds.length - lastLateRound < MAX_QUIET_ROUNDS; ) {
+  let lastLateRound = 0;
+  while (rounds.length < MAX_ROUNDS && rounds.length - lastLateRound < MAX_QUIET_ROUNDS) {
     const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, rounds.length);
     if (pageRequest === undefined || lookupRequest === undefined) break;
     const page = yield* observe(pageRequest);
     const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), lookupRequest]);
     if (statement === undefined || lookUp === undefined) break;
     if (isSlow(lengthOf(spanOf(statement)), 'response')) lastLateRound = rounds.length;
-    const roundCount = rounds.push({ page, statement, lookUp });
+    rounds.push({ page, statement, lookUp });
+    const roundCount = rounds.length;
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
-    // On a busy machine a page takes longer than a statement, so only the lookups must outnumber the late pages.
-    if (
-      statementPauses.moments < MIN_LATE_STATEMENTS ||
-      lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere) ||
-      statementPauses.moments === roundCount
-    )
-      continue;
+    const hasTooFewLateStatements = statementPauses.moments < MIN_LATE_STATEMENTS;
+    // `elsewhere` counts the late pages. On a busy machine a page takes longer than a statement, so only the lookups must outnumber them.
+    const hasTooFewLateLookups = lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere);
+    const isAlwaysSlow = statementPauses.moments === roundCount;
+    if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) continue;
     const data = {
       stalls: true,
       delay: 'pauses',

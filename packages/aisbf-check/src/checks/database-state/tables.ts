@@ -1,3 +1,8 @@
+/**
+ * Looks for a cause of HTTP 500 errors in the tables that the nodes need. The `Judging` generators yield requests for the runner to send.
+ * An `Exchange` is a request with its outcome: `lost` is the error class if it failed, and `reading` interprets the response or error.
+ */
+
 import { type Exchange, exchangeOf, httpExchanges } from '../../contracts/exchange.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { SqlRequest } from '../../model/probe-request.js';
@@ -13,6 +18,7 @@ type Result = TestResult<DatabaseStateKind> | undefined;
 
 const tablesOf = ({ contract }: CheckContext): readonly string[] => Object.keys(contract.requiredColumns);
 
+/** Returns the maximum number of queries: each table is read once, and may be searched for malformed rows. */
 export const tableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
 
 /** Reads use the nodes' own MySQL account if the cluster file declares it. */
@@ -26,14 +32,16 @@ function* readTable(ctx: CheckContext, table: string): Judging<Exchange<SqlReque
 /** These errors concern the connection or the statement, not a particular table. */
 const INTERRUPTED = /connection|interrupted|shutdown|deadlock/i;
 
+/** Returns a failure if some tables are denied to the nodes' account or cannot be read at all. */
 function* judgeReadable(ctx: CheckContext): Judging<Result> {
   const reads = yield* together(tablesOf(ctx).map((table) => readTable(ctx, table)));
   // If no table can be read, the cause is the server or the account, not a table.
   if (reads.every(({ lost }) => lost !== undefined)) return undefined;
   const denied = reads.filter(({ request, lost }) => lost === 'store-denied' && request.account === 'nodes');
-  const broken = reads.filter(
-    ({ lost, reading }) => lost === 'store-error' && !isMissingTableOrColumnError(reading.words) && !INTERRUPTED.test(reading.words),
-  );
+  const broken = reads.filter(({ lost, reading: { words: message } }) => {
+    if (lost !== 'store-error') return false;
+    return !isMissingTableOrColumnError(message) && !INTERRUPTED.test(message);
+  });
   const failing = denied.length > 0 ? denied : broken;
   const [first] = failing;
   if (first === undefined) return undefined;
@@ -48,16 +56,17 @@ function malformedRows(ctx: CheckContext, table: string, usernames: readonly str
   return sqlRequest({
     title: `malformed rows of ${table}`,
     sql: `SELECT u.username ${rows}`,
+    // The request's key is derived from this former query, so that old run records still match.
     asks: { sql: `SELECT c.id, u.username ${rows}`, params: usernames },
     params: usernames,
     account: nodesAccount(ctx),
   });
 }
 
+/** Returns a failure if a user whose requests failed has a row with malformed JSON. */
 function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Result> {
-  const usernames = [
-    ...new Set(errors.flatMap(({ request }) => identityOf(ctx.cluster, request.factors.identity ?? '')?.username ?? [])),
-  ].toSorted();
+  const failingIdentityIds = errors.map(({ request }) => request.factors.identity ?? '');
+  const usernames = [...new Set(failingIdentityIds.flatMap((id) => identityOf(ctx.cluster, id)?.username ?? []))].toSorted();
   if (usernames.length === 0) return undefined;
   const tables = tablesOf(ctx).filter((table) => ctx.contract.requiredColumns[table]?.includes('config'));
   const reads = yield* observeAll(tables.map((table) => malformedRows(ctx, table, usernames)));

@@ -1,3 +1,9 @@
+/**
+ * Tests that chats leave usage rows in MySQL. It counts the rows of one user and provider (`counted`) before and after the run's chats.
+ * The `Judging` generators yield requests for the runner to send. A `bracket` is a multi-step request that reads the database `before`
+ * and `after` it sends other requests (`stimuli`).
+ */
+
 import { uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { hasResponse, httpExchanges, type Responded } from '../../contracts/exchange.js';
@@ -24,6 +30,7 @@ const ROUNDING_MS = 1000;
 export interface UsageBefore {
   readonly counted: CountedChat;
   readonly rows: number;
+  /** When the count was finished, in milliseconds since the run began. */
   readonly atMs: number;
 }
 
@@ -38,13 +45,14 @@ export function* usageBefore(ctx: CheckContext): Judging<UsageBefore | undefined
 
 const createdSchema = z.looseObject({ created: z.number() });
 
-/** False for a completion from the response cache, which is older than its request and leaves no usage row. */
-function wasExecuted({ http, reading: { meaning }, tookMs }: Responded): boolean {
-  const created = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
-  return (meaning.totalTokens ?? 0) > 0 && Date.parse(http.headers['date'] ?? '') - 1000 * created <= tookMs + ROUNDING_MS;
+/** True if the provider really generated this completion. One from the response cache is older than its request and leaves no usage row. */
+function wasExecuted({ http, reading: { meaning: completion }, tookMs }: Responded): boolean {
+  const createdSeconds = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
+  const ageMs = Date.parse(http.headers['date'] ?? '') - 1000 * createdSeconds;
+  return (completion.totalTokens ?? 0) > 0 && ageMs <= tookMs + ROUNDING_MS;
 }
 
-/** Returns the minimum number of rows that these calls leave. A repeated prompt may be served from the cache within the same second. */
+/** Returns the minimum number of rows that these chats leave. Each prompt counts once, because a repeated one may come from the cache. */
 const minExpectedRows = (calls: readonly Responded[]): number =>
   uniqBy(calls, ({ request }) => JSON.stringify(request.body)).filter((call) =>
     call.request.chat?.stream === true ? call.reading.meaning.code === 'completed' : wasExecuted(call),
@@ -61,8 +69,8 @@ const hasUncountedChat = (responses: Responses): boolean =>
   );
 
 /**
- * Tests that the run's chats left rows in `user_token_usage`. Only nodes that recognized the canary token are expected to write them,
- * because only those are proven to use this database.
+ * Tests that the run's chats left rows in `user_token_usage`. Only nodes that are proven to use this database are expected to write them.
+ * The proof is that a node recognized the canary: a temporary (`ephemeral`) token that another check inserted into this database.
  */
 export function* judgeUsage(
   ctx: CheckContext,
@@ -70,29 +78,34 @@ export function* judgeUsage(
   responses: Responses,
 ): Judging<TestResult<DatabaseStateKind> | undefined> {
   const exchanges = httpExchanges(responses.all()).filter(hasResponse);
+  // A node gives this refusal only if it found the token.
   const canaries = exchanges.filter(
     ({ request, reading }) => request.bearer.kind === 'ephemeral' && reading.refusal === 'user-token-on-global-path',
   );
   const provenNodes = new Set(canaries.map(({ request }) => request.factors.node));
-  const calls = exchanges.filter(
-    ({ request: { chat, factors }, fromMs }) =>
-      chat?.kind === 'direct' && factors.identity === counted.identity.id && factors.provider === counted.model.id && fromMs > atMs,
-  );
-  const chats = calls.filter((one) => provenNodes.has(one.request.factors.node) && wasExecuted(one));
+  const calls = exchanges.filter(({ request: { chat, factors: labels }, fromMs }) => {
+    const isOfCountedRoute = labels.identity === counted.identity.id && labels.provider === counted.model.id;
+    return chat?.kind === 'direct' && isOfCountedRoute && fromMs > atMs;
+  });
+  const chats = calls.filter((call) => provenNodes.has(call.request.factors.node) && wasExecuted(call));
   if (chats.length < MIN_CHATS) return undefined;
   const rowsAfter = countOf((yield* observe(usageCount(counted, 'after all chats'))).outcome);
   if (rowsAfter === undefined || rowsAfter < rows) return undefined;
-  const areAllWriters = probedNodes(ctx.cluster).every(({ id }) => provenNodes.has(id));
-  if (rowsAfter > rows)
-    return areAllWriters && (rowsAfter - rows < minExpectedRows(calls) || hasUncountedChat(responses))
-      ? yield* judgeLostUsage(ctx)
-      : undefined;
+  const areAllNodesProven = probedNodes(ctx.cluster).every(({ id }) => provenNodes.has(id));
+  if (rowsAfter > rows) {
+    if (!areAllNodesProven) return undefined;
+    const areSomeRowsMissing = rowsAfter - rows < minExpectedRows(calls) || hasUncountedChat(responses);
+    if (!areSomeRowsMissing) return undefined;
+    return yield* judgeLostUsage(ctx);
+  }
+  // No new row has appeared, so the count (column `n`) is polled a little longer.
   const count = usageCount(counted, 'a moment later');
   const wait = { read: count, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs: GRACE_MS } as const;
   const after = yield* observe(bracketRequest({ title: 'late usage rows', effect: 'read', before: [count], stimuli: [], after: [wait] }));
   const { outcome } = after;
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket' || countOf(outcome.answer.after[0]?.outcome) !== rows)
-    return undefined;
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
+  const finalRows = countOf(outcome.answer.after[0]?.outcome);
+  if (finalRows !== rows) return undefined;
   const reason = `${chats.length} chats of ${counted.identity.id} over ${counted.model.id} completed, and user_token_usage has no new row for them`;
   return fail('usage-lost', reason, [after.question.key], { tables: ['user_token_usage'] });
 }

@@ -1,9 +1,9 @@
 import type { Observation } from '../../model/observation.js';
 
-/** Returns the value of a lower-case name in the result of `SHOW VARIABLES` or `SHOW STATUS`, or undefined if the server lacks it. */
+/** Returns a variable from the response to `SHOW VARIABLES` or `SHOW STATUS`, or undefined if it is missing. `name` must be in lower case. */
 export function mysqlVariable({ outcome }: Observation, name: string): string | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
-  const row = outcome.answer.rows.find((one) => String(one['Variable_name']).toLowerCase() === name);
+  const row = outcome.answer.rows.find((candidate) => String(candidate['Variable_name']).toLowerCase() === name);
   return row === undefined ? undefined : String(row['Value']);
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Tests whether the shared MySQL database accepts writes. The `Judging` generators yield requests for the runner to send, and get back
+ * each request (`question`) with its outcome.
+ */
+
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../core/judging.js';
@@ -13,8 +18,13 @@ import { judgeUsage, usageBefore } from './usage.js';
 import { mysqlVariable } from './variables.js';
 
 const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only'];
+/** The values of a flag that is off. Undefined means that the server does not have the variable. */
+const OFF_VALUES = ['OFF', '0', undefined];
 
-/** True if the run inserted a row. A read-only `mysql.url` is then just a replica of a server that accepts writes. */
+/**
+ * True if the run inserted a row, as the setup of a multi-step request (`bracket`). A read-only `mysql.url` is then just a replica of a server
+ * that accepts writes.
+ */
 const hasAcceptedWrites = (responses: Responses): boolean =>
   [...responses.all()].some(
     ({ question: request, outcome }) =>
@@ -35,6 +45,7 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   const usage = yield* usageBefore(ctx);
   const settings = yield* observe(settingsRequest);
   const denied = yield* judgeNodesWritePrivilege(ctx);
+  // Waits for the other checks, because some of them write to the database.
   const responses = yield* afterAll();
   const [refusal] = refusalsFor(responses, 'store-read-only');
   if (refusal !== undefined) {
@@ -43,20 +54,21 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   }
   const noResponse = withoutResponse(settings.question, settings.outcome);
   if (noResponse !== undefined) return noResponse;
-  const isReadOnly = READ_ONLY_VARIABLES.some((name) => !['OFF', '0', undefined].includes(mysqlVariable(settings, name)));
+  const isReadOnly = READ_ONLY_VARIABLES.some((name) => !OFF_VALUES.includes(mysqlVariable(settings, name)));
   const evidence = [settings.question.key];
   if (denied !== undefined) return denied;
-  const unusable = yield* judgeTables(ctx, responses);
-  if (unusable !== undefined) return unusable;
+  const tableFailure = yield* judgeTables(ctx, responses);
+  if (tableFailure !== undefined) return tableFailure;
   // Usage rows are not counted on a replica, which shows them late, or under a lock, which the `locks` test case reports.
   const isCountable = usage !== undefined && !isReadOnly && refusalsFor(responses, 'store-locked').length === 0;
-  const lost = isCountable ? yield* judgeUsage(ctx, usage, responses) : undefined;
+  let lost: TestResult<DatabaseStateKind> | undefined;
+  if (isCountable) lost = yield* judgeUsage(ctx, usage, responses);
   if (!isReadOnly) return lost ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
-  const missing = missingForCanary(ctx);
-  const couldWrite = missing === undefined && !allowed(ctx, 'mutates');
-  return withData<DatabaseStateKind>(couldWrite ? mutatesNotAllowed(reason) : undeclared(missing ?? 'writeUrl', reason), {
-    readOnly: true,
-  });
+  // Only writing a test row (a canary) could decide this. The result says what prevents that: a missing setting, or the permission.
+  const missingSetting = missingForCanary(ctx);
+  const lacksOnlyPermission = missingSetting === undefined && !allowed(ctx, 'mutates');
+  const skipped = lacksOnlyPermission ? mutatesNotAllowed(reason) : undeclared(missingSetting ?? 'writeUrl', reason);
+  return withData<DatabaseStateKind>(skipped, { readOnly: true });
 }

@@ -1,3 +1,5 @@
+/** The `duplicate-chats` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
+
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
@@ -15,20 +17,26 @@ import { countedCases } from './subjects.js';
 
 const CHECK = 'duplicate-chats';
 type Result = TestResult<DuplicateChatsKind>;
+/** Upper bounds of the requests besides the first chat: those up to and including a second chat, and those of each confirmation round. */
+const MAX_EXTRA_REQUESTS = 10;
+const MAX_REQUESTS_PER_ROUND = 8;
 
+/** Sends one chat of a route through the balancer and counts its usage rows. More than 1 row suggests a retry, which is then confirmed. */
 function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const subject = subjectOf(ctx, testCase);
   if (subject === undefined) return needMissing('a route', 'there is no such route');
+  // `keyOf` returns the key of a chat's response in the response cache.
   const keyOf = yield* responseKeys(ctx, subject.chat);
-  const { verdict, sent } = yield* withRowsCounted(subject.chat, keyOf(), routeChat(ctx, testCase));
-  if (sent === undefined) return verdict;
+  const { verdict: chatResult, sent } = yield* withRowsCounted(subject.chat, keyOf(), routeChat(ctx, testCase));
+  if (sent === undefined) return chatResult;
+  const { question: chat } = sent;
   const ms = Math.round(sent.observation.durationMs);
-  // This rebuilds the probe that counted the rows around the chat. Its key does not depend on the wait, so nothing is sent again.
-  const bracket = countedChat(subject.chat, sent.question, extraRowWaitMs(ms));
-  const evidence = [sent.question.key, bracket.key];
-  if (verdict.status !== 'pass')
-    return unknown('inconclusive', `the chat did not complete: ${verdict.reason}`, evidence, { because: 'no-completion' });
-  const rows = yield* newUsageRows(bracket);
+  // Rebuilds the request that counted the rows around the chat, to look up its outcome. The runner recognizes it and sends nothing again.
+  const countingRequest = countedChat(subject.chat, chat, extraRowWaitMs(ms));
+  const evidence = [chat.key, countingRequest.key];
+  if (chatResult.status !== 'pass')
+    return unknown('inconclusive', `the chat did not complete: ${chatResult.reason}`, evidence, { because: 'no-completion' });
+  const rows = yield* newUsageRows(countingRequest);
   if (rows === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence);
   const first = { ...subject.chat, keyOf, ms, evidence };
   if (rows >= 2) return yield* confirmRepeats(ctx, first, [rows]);
@@ -38,8 +46,9 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
       ...data,
       because: 'no-usage-row',
     });
-  if (hidesRepeats(yield* cachedForMs(bracket, sent.observation))) {
-    // The response cache may have hidden a retry, but one late response may be chance, so a second chat decides.
+  const cachedMs = yield* cachedForMs(countingRequest, sent.observation);
+  if (hidesRepeats(cachedMs)) {
+    // The response was cached well before it arrived, so a retry would have left no row. That may be chance, so a second chat decides.
     const second = yield* chatAgain(ctx, first, 'late');
     if (second.rows >= 2) return yield* confirmRepeats(ctx, first, [rows, second.rows]);
     if (hidesRepeats(second.cachedMs)) return servedFromCache(first, [rows, second.rows], second);
@@ -63,12 +72,18 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return countedCases(ctx, CHECK).length === 0 ? noneDeclared('directRoute') : undefined;
   },
+  // The check needs the permission to spend tokens.
   needs: () => [['spends']],
+  // Lists the test cases.
   cells: (ctx) => countedCases(ctx, CHECK),
   worstCase(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const { requests, completions } = chatCost(ctx, testCase);
-    return { requests: requests + 10 + 8 * CONFIRMATION_ROUNDS, completions: completions + 1 + 2 * CONFIRMATION_ROUNDS };
+    return {
+      requests: requests + MAX_EXTRA_REQUESTS + MAX_REQUESTS_PER_ROUND * CONFIRMATION_ROUNDS,
+      // A second chat may follow, and each round sends one chat directly and one through the balancer.
+      completions: completions + 1 + 2 * CONFIRMATION_ROUNDS,
+    };
   },
   *judge(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('executions are counted by the usage rows of a completion');

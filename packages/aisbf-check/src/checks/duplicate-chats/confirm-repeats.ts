@@ -1,3 +1,8 @@
+/**
+ * Confirms that the balancer retries chats. Each execution of a chat leaves one usage row in MySQL, but other clients with the same token
+ * add rows too. `nth` is a label that makes a request distinct from earlier ones. The `Judging` generators yield requests for the runner to send.
+ */
+
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -20,15 +25,16 @@ const SOONEST_REPEAT_MS = 200;
 /** True if the response was cached for long enough before it reached the client that a retry could have been served from the cache. */
 export const hidesRepeats = (cachedMs: number): boolean => cachedMs >= SOONEST_REPEAT_MS;
 
-/** The token must stay unused for this many times the counting window. Only then are extra rows unlikely to come from other clients. */
+/** The idle period, in which no row may appear, is this many times as long as the wait for a chat's extra row, up to `MAX_IDLE_MS`. */
 const IDLE_FACTOR = 10;
 const MAX_IDLE_MS = 10_000;
 
-/** The number of direct and balanced chat pairs. Other users of the token are unlikely to add a row at the right moment each time. */
+/** Each round sends one chat directly and one through the balancer. Other clients are unlikely to add a row at the right moment in every round. */
 export const CONFIRMATION_ROUNDS = 2;
 
 /** The first counted chat, with everything needed to send more chats like it. */
 export interface FirstCountedChat extends CountedChat {
+  /** Returns the key of a chat's response in the response cache. */
   readonly keyOf: ResponseKeyOf;
   /** The duration of the chat. */
   readonly ms: number;
@@ -39,6 +45,7 @@ export interface FirstCountedChat extends CountedChat {
 interface ChatTraces {
   readonly rows: number;
   readonly cachedMs: number;
+  /** The keys of the requests, as evidence for the result. */
   readonly keys: readonly string[];
 }
 
@@ -53,9 +60,11 @@ const similarChatOptions = ({ identity, model }: FirstCountedChat, nth: string) 
 
 function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, cacheKey?: string): Judging<ChatTraces> {
   if (chat === undefined) return NO_TRACES;
-  const bracket = countedChat(first, chat, extraRowWaitMs(first.ms), cacheKey);
-  const rows = (yield* newUsageRows(bracket)) ?? 0;
-  return { rows, cachedMs: yield* cachedForMs(bracket, yield* observe(chat)), keys: [chat.key] };
+  const countingRequest = countedChat(first, chat, extraRowWaitMs(first.ms), cacheKey);
+  const rows = (yield* newUsageRows(countingRequest)) ?? 0;
+  const chatObservation = yield* observe(chat);
+  const cachedMs = yield* cachedForMs(countingRequest, chatObservation);
+  return { rows, cachedMs, keys: [chat.key] };
 }
 
 /** Sends and counts one more chat through the balancer. */
@@ -70,13 +79,15 @@ function* countDirectAndBalanced(
 ): Judging<{ readonly direct: ChatTraces; readonly balanced: ChatTraces }> {
   const [node] = probedNodes(ctx.cluster);
   const direct = yield* sendAndCount(first, node && chatRequest(ctx, { to: toNode(node.id), ...similarChatOptions(first, nth) }));
-  return { direct, balanced: direct.rows === 1 ? yield* chatAgain(ctx, first, nth) : NO_TRACES };
+  if (direct.rows !== 1) return { direct, balanced: NO_TRACES };
+  return { direct, balanced: yield* chatAgain(ctx, first, nth) };
 }
 
-/** Returns the number of usage rows that other clients add while this tool sends no chat. */
+/** Returns the number of usage rows that other clients add while this tool sends no chat, or infinity if they cannot be counted. */
 function* countRowsWhileIdle(ctx: CheckContext, counted: CountedChat, waitMs: number): Judging<number> {
   const before = countOf((yield* observe(usageCount(counted, 'idle before'))).outcome);
   const path = ctx.contract.endpoints.root.path;
+  // A generator cannot sleep, so a delayed `GET /` serves as the wait.
   yield* observe(getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path, nth: 'idle', pauseMs: waitMs }));
   const after = countOf((yield* observe(usageCount(counted, 'idle after'))).outcome);
   return before === undefined || after === undefined ? Number.POSITIVE_INFINITY : after - before;
@@ -88,25 +99,30 @@ export function servedFromCache({ ms, evidence }: FirstCountedChat, rows: readon
   return notApplicable('inconclusive', reason, [...evidence, ...keys], { rows, ms, cachedMs, because: 'served-from-cache' });
 }
 
-/** Confirms that extra usage rows are caused by the balancer. It compares balanced with direct chats, and then with an idle period. */
-export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, counted: readonly number[]): Judging<Result> {
+/**
+ * Confirms that extra usage rows are caused by the balancer. It compares chats through the balancer with direct ones, and then with an idle period.
+ * @param earlierRows the number of rows that each earlier chat left
+ */
+export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, earlierRows: readonly number[]): Judging<Result> {
   const rounds = [];
   for (let nth = 1; nth <= CONFIRMATION_ROUNDS; nth += 1) {
     const round = yield* countDirectAndBalanced(ctx, first, `counted again ${nth}`);
     rounds.push(round);
     if (round.balanced.rows < 2) break;
   }
-  const rows = [...counted, ...rounds.map(({ balanced }) => balanced.rows)];
+  const rows = [...earlierRows, ...rounds.map(({ balanced }) => balanced.rows)];
   const last = rounds.at(-1)?.balanced ?? NO_TRACES;
   if (last.rows === 1 && hidesRepeats(last.cachedMs)) return servedFromCache(first, rows, last);
-  const isEachTime = rounds.every(({ balanced }) => balanced.rows >= 2);
-  const idleRows = isEachTime ? yield* countRowsWhileIdle(ctx, first, Math.min(MAX_IDLE_MS, IDLE_FACTOR * extraRowWaitMs(first.ms))) : 0;
+  const hasExtraRowsEachRound = rounds.every(({ balanced }) => balanced.rows >= 2);
+  const idleMs = Math.min(MAX_IDLE_MS, IDLE_FACTOR * extraRowWaitMs(first.ms));
+  let idleRows = 0;
+  if (hasExtraRowsEachRound) idleRows = yield* countRowsWhileIdle(ctx, first, idleMs);
   const data = { rows, rowsDirect: rounds[0]?.direct.rows ?? 0, ms: first.ms, provider: first.model.id };
   const keys = [...first.evidence, ...rounds.flatMap(({ balanced, direct }) => [...balanced.keys, ...direct.keys])];
-  if (isEachTime && idleRows === 0) {
+  if (hasExtraRowsEachRound && idleRows === 0) {
     const reason = `chats through the balancer left ${rows.join(', ')} usage rows each; the same sent directly left 1`;
     return fail('executed-twice', reason, keys, data);
   }
-  const reason = `the usage rows rose by ${Math.max(...counted)} for one chat, but not each time: other clients use the token of ${first.identity.id}`;
+  const reason = `the usage rows rose by ${Math.max(...earlierRows)} for one chat, but not each time: other clients use the token of ${first.identity.id}`;
   return notApplicable('inconclusive', reason, keys, { ...data, because: 'others-used-the-token' });
 }

@@ -1,3 +1,8 @@
+/**
+ * Counts the usage rows in MySQL that one chat leaves. It uses a bracket: a multi-step request (probe) that counts the rows, sends the chat
+ * (`stimuli`) and counts again. The `Judging` generators yield probes for the runner to send.
+ */
+
 import type { Observation } from '../../model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import type { Judging, Responses } from '../core/judging.js';
@@ -7,14 +12,15 @@ import { redisRequest } from '../probes/redis.js';
 import { countOf } from '../scenarios/canary-row.js';
 import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
 
-/** The row of a second execution appears within about one chat's duration after the first response. These limits clamp that wait. */
+/** The limits of {@link extraRowWaitMs}. */
 const MIN_WAIT_MS = 300;
 const MAX_WAIT_MS = 3000;
 
+/** Returns how long to wait for the row of a second execution. It appears within about one chat's duration, so 1.5 times that is enough. */
 export const extraRowWaitMs = (chatMs: number): number => Math.round(Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, 1.5 * chatMs)));
 
 /**
- * Returns a probe that counts the token's usage rows before and after a chat. The second count waits for an extra row to appear.
+ * Returns the bracket for a chat. Its second count (column `n`) waits up to `withinMs` for 2 new rows, which would mean 2 executions.
  *
  * @param cacheKey the key of the response in the response cache, if known; it is polled while the chat runs
  */
@@ -48,36 +54,34 @@ const isThroughBalancer = (request: ProbeRequest): request is HttpRequest =>
   request.kind === 'http' && request.to.kind === 'balancer' && request.chat !== undefined;
 
 /** Returns the longest duration of earlier chats with the same identity and provider. Direct chats are sent before balanced ones. */
-function longestMs(seen: Responses | undefined, { factors }: HttpRequest): number {
-  const durations = [...(seen?.all() ?? [])].flatMap(({ question: request, durationMs }) =>
-    request.kind === 'http' &&
-    request.chat !== undefined &&
-    request.factors.provider === factors.provider &&
-    request.factors.identity === factors.identity
-      ? [durationMs]
-      : [],
-  );
-  return Math.max(0, ...durations);
+function longestMs(responses: Responses | undefined, { factors: { provider, identity } }: HttpRequest): number {
+  const isSimilarChat = (request: ProbeRequest): boolean => {
+    if (request.kind !== 'http' || request.chat === undefined) return false;
+    return request.factors.provider === provider && request.factors.identity === identity;
+  };
+  const similarChats = [...(responses?.all() ?? [])].filter(({ question: request }) => isSimilarChat(request));
+  return Math.max(0, ...similarChats.map(({ durationMs }) => durationMs));
 }
 
 /**
- * Runs a generator and counts the usage rows around each chat that it sends through the balancer. The chat is requested together with its
- * counting probe (`bracket`), so it is sent only once even if other test cases wait for it.
+ * Runs a generator and counts the usage rows around each chat that it sends through the balancer. Each chat is yielded together with its
+ * bracket, so the runner sends it only once, inside the bracket, even if other test cases wait for the same chat.
  */
 export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | undefined, work: Judging<T>): Judging<T> {
   const brackets = new Map<string, BracketRequest>();
-  let seen: Responses | undefined;
-  for (let step = work.next(); ; ) {
-    if (step.done === true) return step.value;
+  let latestResponses: Responses | undefined;
+  let step = work.next();
+  while (step.done !== true) {
     const pendingBrackets: BracketRequest[] = [];
     for (const chat of step.value.filter(isThroughBalancer)) {
-      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, extraRowWaitMs(longestMs(seen, chat)), cacheKey);
+      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, extraRowWaitMs(longestMs(latestResponses, chat)), cacheKey);
       brackets.set(chat.key, bracket);
       // If counting failed, the bracket has finished without sending its chat and must not be awaited again.
-      if (seen?.get(bracket.key) === undefined) pendingBrackets.push(bracket);
+      if (latestResponses?.get(bracket.key) === undefined) pendingBrackets.push(bracket);
     }
     const responses: Responses = yield pendingBrackets.length === 0 ? step.value : [...step.value, ...pendingBrackets];
-    seen = responses;
+    latestResponses = responses;
     step = work.next(responses);
   }
+  return step.value;
 }

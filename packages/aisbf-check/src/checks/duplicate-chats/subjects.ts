@@ -1,8 +1,10 @@
+/** Chooses the routes and users with which the `duplicate-chats` check counts how often a chat is executed. */
+
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf } from '../core/nodes.js';
 
-/** Each test case waits about as long again as its chat takes, so their number is limited. */
+/** Each test case adds a wait of about one chat's duration to the run, so their number is limited. */
 const MAX_TEST_CASES = 2;
 
 /**
@@ -11,21 +13,23 @@ const MAX_TEST_CASES = 2;
  */
 export function countedCases(ctx: CheckContext, check: string): readonly TestCase[] {
   const { cluster, contract } = ctx;
-  const pairs = cluster.routes.flatMap(({ id, model: text, identities, expect }) => {
-    const model = contract.parseModel(text);
-    if ((model?.kind !== 'provider' && model?.kind !== 'user-provider') || expect.streaming === true || expect.status !== 200) return [];
+  const candidates = cluster.routes.flatMap(({ id, model: modelName, identities, expect }) => {
+    const model = contract.parseModel(modelName);
+    if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
+    if (expect.streaming === true || expect.status !== 200) return [];
     return identities.flatMap((name) => {
       const identity = identityOf(cluster, name);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
+      // The contract describes which models the AISBF release serves to this user.
       const isServed = contract.chatTarget(model, identity) !== undefined && contract.serves(model, identity);
       const isOwn = model.kind === 'user-provider';
-      return isServed && (isOwn || identity.role === 'admin')
-        ? [{ cell: { check, identity: name, route: id, entry: 'balancer' as const }, isOwn }]
-        : [];
+      const mayCallProvider = isOwn || identity.role === 'admin';
+      if (!isServed || !mayCallProvider) return [];
+      return [{ testCase: { check, identity: name, route: id, entry: 'balancer' as const }, isOwn }];
     });
   });
-  return pairs
+  return candidates
     .toSorted((a, b) => Number(b.isOwn) - Number(a.isOwn))
     .slice(0, MAX_TEST_CASES)
-    .map(({ cell }) => cell);
+    .map(({ testCase }) => testCase);
 }

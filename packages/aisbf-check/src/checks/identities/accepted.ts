@@ -1,3 +1,8 @@
+/**
+ * Tests that a node accepts the identities (API tokens) of the cluster file. The `Judging` generators yield requests for the runner to send.
+ * A generator may exit early by throwing its test result, which `resultOf` catches.
+ */
+
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -10,6 +15,7 @@ import type { IdentitiesKind } from './kind.js';
 
 function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judging<TestResult<IdentitiesKind>> {
   const request = tokenProbe(ctx, toNode(node), asIdentity(id));
+  // Exits with a failure unless the response is the expected JSON.
   yield* jsonOf(ctx, request, ctx.contract.endpoints[ctx.contract.tokenProbe].schema);
   return pass(`${id} is accepted on the global path`, [request.key]);
 }
@@ -17,10 +23,11 @@ function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judgin
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
   const { path, accepted: expected } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
-  const { view, reading } = yield* sendUnlessRateLimited(request);
+  const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
   const evidence = [request.key];
   const { status } = view;
-  const { refusal } = reading;
+  const { refusal } = interpretation;
+  // A token with the scope `mcp` is valid only for the MCP endpoints, so the API must reject it.
   const isMcpOnly = scope === 'mcp';
   if (isMcpOnly && refusal === 'scope-lacks-api')
     return pass(`${id} has the scope mcp and the API rejects it, as expected`, evidence, { status, refusal });
