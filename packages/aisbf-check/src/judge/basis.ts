@@ -5,22 +5,25 @@ import type { TestResult } from '../model/test-result.js';
 
 /** Summarizes the responses that a test result is based on. */
 export interface Basis {
-  /** The component that produced the deciding response, which is the first in the evidence. */
+  /** The component that produced the deciding response. A result lists the keys of its requests in `evidence`, the deciding one first. */
   readonly author: Author;
   /** Its HTTP status, or MySQL's error number. */
   readonly status: number | undefined;
-  /** `agree` out of `of` responses have this author and status. */
+  /** The number of responses with this author and status. */
   readonly agree: number;
+  /** The total number of responses. */
   readonly of: number;
 }
 
-/** Returns undefined if no request was sent for the result. */
-export function basisOf({ evidence }: TestResult, seen: Responses): Basis | undefined {
-  const responses = [...new Set(evidence)].flatMap((key) => {
-    const observation = seen.get(key);
+/** Summarizes the responses behind a result. Returns undefined if no request was sent for it. */
+export function basisOf({ evidence: requestKeys }: TestResult, observations: Responses): Basis | undefined {
+  const responses = [...new Set(requestKeys)].flatMap((key) => {
+    const observation = observations.get(key);
+    // A `withheld` request was never sent.
     if (observation === undefined || observation.outcome.kind === 'withheld') return [];
-    const reading = readResponse(observation.question, observation.outcome);
-    return { author: reading.author, status: reading.status ?? reading.errorNumber };
+    const { question: request, outcome } = observation;
+    const { author, status, errorNumber } = readResponse(request, outcome);
+    return [{ author, status: status ?? errorNumber }];
   });
   const [first] = responses;
   if (first === undefined) return undefined;

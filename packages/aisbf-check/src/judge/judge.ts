@@ -18,6 +18,9 @@ import { withoutOwnDelays } from './observer/without-own-delays.js';
 import { repeatsOf, withoutRepeats, withRepeats } from './repeats.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
+// To judge a run is to compute the result of each test case from the recorded responses. The stored format has its own names: a `cell` is a
+// test case, a `verdict` is its result, a `question` is a probe (a request), and `seen` holds the observed responses by probe key.
+
 /** Returns the contract (the expected behaviour of an AISBF release) that a run was recorded with. */
 export type ContractOf = (id: Contract['id'], release: string, quirks?: readonly string[]) => Contract;
 
@@ -37,13 +40,13 @@ const inconclusive = (reason: string): TestResult => ({ status: 'unknown', code:
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Marks a test case as not evaluated because the run ended before all its probes were sent. A failure with complete evidence is kept. */
-function afterInterruption(result: TestResult, missing: number, seen: Responses): TestResult {
+function afterInterruption(result: TestResult, missingProbes: number, seen: Responses): TestResult {
   const hasCompleteEvidence = result.evidence.length > 0 && result.evidence.every((key) => seen.get(key) !== undefined);
   if (result.status === 'fail' && hasCompleteEvidence) return result;
   return {
     status: 'not-evaluated',
     code: 'withheld',
-    reason: `the run ended before ${missing} of its probes were sent`,
+    reason: `the run ended before ${missingProbes} of its probes were sent`,
     evidence: [],
     data: { because: 'interrupted' },
     ...omitUndefined({ factors: result.factors }),
@@ -82,11 +85,13 @@ function resultsOf(
   return results;
 }
 
+/** Returns the properties by which the diagnosis groups a result: those of the test case, and those that its check added. */
 const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
   ...omitUndefined({ node: testCase.node, identity: testCase.identity, route: testCase.route, entry: testCase.entry }),
   ...result.factors,
 });
 
+/** Adds a summary of the deciding responses (the basis) to a failed or inconclusive test case. */
 export function withBasis(testCase: JudgedCase, seen: Responses): JudgedCase {
   const { verdict } = testCase;
   const basis = verdict.status === 'fail' || verdict.status === 'unknown' ? basisOf(verdict, seen) : undefined;
@@ -106,12 +111,14 @@ export function judgeRecord(
   known: ReadonlyMap<CaseId, TestResult> = new Map(),
 ): RunView {
   const { merged } = record;
+  // A merged record consists of the records of several shards or machines, which are judged separately.
   if (merged !== undefined) {
     const partViews = merged.parts.map((part) => judgeRecord(part, checks, contractOf));
     return mergedView(record, merged, partViews);
   }
   const { cluster, seed } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
+  // The checks must see the same context as during the run.
   const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
   const ctx: CheckContext = {
     cluster,
@@ -122,28 +129,31 @@ export function judgeRecord(
   };
   const seenWithRepeats = seenOf(record.observations);
   const seen = withoutRepeats(record, seenWithRepeats);
-  const repeats = repeatsOf(record, ctx, seenWithRepeats);
-  const byId = new Map(checks.map((check) => [check.id, check]));
-  const results = new Map([...known, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
+  const repeatedResultsOf = repeatsOf(record, ctx, seenWithRepeats);
+  const checksById = new Map(checks.map((check) => [check.id, check]));
+  const storedResults = new Map([...known, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
   const planned = record.planned?.cells ?? [];
   const pendingCases = planned.flatMap((cell) => {
-    const check = byId.get(cell.check);
-    return check === undefined || results.has(caseId(cell)) ? [] : [{ check, cell }];
+    const check = checksById.get(cell.check);
+    return check === undefined || storedResults.has(caseId(cell)) ? [] : [{ check, cell }];
   });
-  const judged = resultsOf(pendingCases, ctx, record, seen);
+  const replayedResults = resultsOf(pendingCases, ctx, record, seen);
   const cases = planned.map((cell): JudgedCase => {
-    const [id, check] = [caseId(cell), byId.get(cell.check)];
+    const id = caseId(cell);
+    const check = checksById.get(cell.check);
     const verdict =
-      results.get(id) ??
-      judged.get(id) ??
+      storedResults.get(id) ??
+      replayedResults.get(id) ??
       inconclusive(`there is no check '${cell.check}' here: it belongs to another version, or it is your own and its file was not found`);
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
-    return check === undefined ? testCase : withRepeats(testCase, repeats(check, cell));
+    return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
+  // Failures that an overload of the probing machine (the observer) may have caused are withdrawn.
+  const reliableCases = withoutOwnDelays(cases, seen, record.ended?.observer);
   return {
     record,
     ctx,
-    cells: withoutOwnDelays(cases, seen, record.ended?.observer).map((testCase) => withBasis(testCase, seenWithRepeats)),
+    cells: reliableCases.map((testCase) => withBasis(testCase, seenWithRepeats)),
     seen,
   };
 }

@@ -6,22 +6,28 @@ import type { MergedFrom, RunRecord } from '../record/events.js';
 import { mergeInPlanOrder } from '../record/merged-plan.js';
 import type { JudgedCase, RunView, VantageView } from './run-view.js';
 
+// A merged record combines the records of several partial runs (parts). This file combines their results into one view of the whole run.
+// A view has its test cases in `cells`, and its observations in `seen`. An observation is a request (`question`) with its outcome.
+
 /** These timing fields differ between runs, so they are ignored when responses are compared. */
 const TIMING_FIELDS: readonly (PropertyKey | undefined)[] = ['headersMs', 'tookMs', 'connectMs', 'arrivalsMs', 'date'];
 
 const isSameOutcome = (a: Outcome, b: Outcome): boolean =>
-  isEqualWith(a, b, (_one, _other, name) => (TIMING_FIELDS.includes(name) ? true : undefined));
+  // Returning undefined leaves a field to the default comparison.
+  isEqualWith(a, b, (_left, _right, field) => (TIMING_FIELDS.includes(field) ? true : undefined));
 
 interface Part {
   readonly cells: readonly JudgedCase[];
   readonly seen: Responses;
 }
 
-const renamedCase = (judged: JudgedCase, names: ReadonlyMap<string, string>): JudgedCase => {
-  const { verdict } = judged;
-  if (!verdict.evidence.some((key) => names.has(key))) return judged;
-  return { ...judged, verdict: { ...verdict, evidence: verdict.evidence.map((key) => names.get(key) ?? key) } };
-};
+/** Replaces the request keys that the result (`verdict`) of a test case cites as its evidence. */
+function withNewKeys(testCase: JudgedCase, newKeys: ReadonlyMap<string, string>): JudgedCase {
+  const { verdict } = testCase;
+  if (!verdict.evidence.some((key) => newKeys.has(key))) return testCase;
+  const evidence = verdict.evidence.map((key) => newKeys.get(key) ?? key);
+  return { ...testCase, verdict: { ...verdict, evidence } };
+}
 
 /**
  * Pools the responses of all parts. If 2 parts got different responses to the same probe, the later one gets a new key, so that the
@@ -30,27 +36,27 @@ const renamedCase = (judged: JudgedCase, names: ReadonlyMap<string, string>): Ju
 function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: readonly P[]; readonly seen: Responses } {
   const byKey = new Map<string, Observation>();
   const renamed = parts.map((part, index): P => {
-    const names = new Map<string, string>();
+    const newKeys = new Map<string, string>();
     for (const observation of part.seen.all()) {
       const { key } = observation.question;
       const known = byKey.get(key);
       if (known === undefined) byKey.set(key, observation);
       else if (!isSameOutcome(known.outcome, observation.outcome)) {
-        const name = `${key} (part ${index + 1})`;
-        names.set(key, name);
-        byKey.set(name, { ...observation, question: { ...observation.question, key: name } });
+        const newKey = `${key} (part ${index + 1})`;
+        newKeys.set(key, newKey);
+        byKey.set(newKey, { ...observation, question: { ...observation.question, key: newKey } });
       }
     }
-    return names.size === 0 ? part : { ...part, cells: part.cells.map((judged) => renamedCase(judged, names)) };
+    return newKeys.size === 0 ? part : { ...part, cells: part.cells.map((testCase) => withNewKeys(testCase, newKeys)) };
   });
   return { parts: renamed, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
 
 /** Labels the test cases of a view with its vantage point (the machine that probed), so that their ids are unique in the merged run. */
 function toVantageView(vantage: string, { cells, ...view }: RunView): VantageView {
-  const labelled = cells.map((judged): JudgedCase => {
-    const cell = { ...judged.cell, vantage };
-    return { ...judged, cell, id: caseId(cell) };
+  const labelled = cells.map((testCase): JudgedCase => {
+    const cell = { ...testCase.cell, vantage };
+    return { ...testCase, cell, id: caseId(cell) };
   });
   return { ...view, vantage, cells: labelled };
 }
@@ -58,8 +64,8 @@ function toVantageView(vantage: string, { cells, ...view }: RunView): VantageVie
 /** Applies the results that an exported record stores because they cannot be recomputed from its responses. */
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
-  const results = new Map(judged.map(({ cell, verdict }) => [cell, verdict]));
-  return cases.map((one) => ({ ...one, verdict: results.get(one.id) ?? one.verdict }));
+  const resultsById = new Map(judged.map(({ cell: id, verdict }) => [id, verdict]));
+  return cases.map((testCase) => ({ ...testCase, verdict: resultsById.get(testCase.id) ?? testCase.verdict }));
 }
 
 /** Combines the judged parts of a merged record into one view. The parts are either shards of one run, or runs from several vantage points. */
@@ -67,6 +73,7 @@ export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonl
   const [first] = views;
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');
   if (by === 'shard') {
+    // `share` says which test cases of the whole plan a shard ran, so that the plan's order can be restored.
     const { parts, seen } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
     const cases = mergeInPlanOrder(parts, ({ cells }) => cells);
     return { record, ctx: first.ctx, cells: withStoredResults(cases, record), seen };

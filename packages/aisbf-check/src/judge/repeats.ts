@@ -9,12 +9,18 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { JudgedCase } from './run-view.js';
 
+// A run can repeat test cases to expose intermittent faults. This file computes (judges) the results of the repetitions from the recorded
+// responses, and combines them with the first result, which a test case keeps in `verdict`.
+
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
 
-function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, seen: Responses): readonly TestResult[] {
+/** Returns the result of the nth repetition as a list of one. The list is empty if the repetition is incomplete or inconclusive. */
+function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
-    const { value, missing } = replay(judgeAgain(check, testCase, ctx, nth), seen, notSent);
-    return value === undefined || missing > 0 || !isConclusive(value) ? [] : [value];
+    // `replay` feeds the recorded responses to the check. `notSent` stands in for each response that the record lacks.
+    const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSent);
+    if (result === undefined || missingResponses > 0) return [];
+    return isConclusive(result) ? [result] : [];
   } catch {
     // An exception in the check is already reported in the first result.
     return [];
@@ -25,21 +31,25 @@ function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nt
 export function repeatsOf(
   { repeated = [] }: RunRecord,
   ctx: CheckContext,
-  seen: Responses,
+  responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const rounds = repeated.map(({ nth, cells }) => ({ nth, cells: new Set(cells), ctx: contextAgain(ctx, nth) }));
+  const rounds = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextAgain(ctx, nth) }));
   return (check, testCase) =>
-    rounds.flatMap((round) => (round.cells.has(caseId(testCase)) ? judgeRepetition(check, testCase, round.ctx, round.nth, seen) : []));
+    rounds
+      .filter((round) => round.caseIds.has(caseId(testCase)))
+      .flatMap((round) => judgeRepetition(check, testCase, round.ctx, round.nth, responses));
 }
 
 /** Combines a result with its repetitions. The test case passes only if every attempt passed. */
-export function withRepeats(judged: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
-  if (repeats.length === 0 || !isConclusive(judged.verdict)) return judged;
-  const all = [judged.verdict, ...repeats];
+export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
+  if (repeats.length === 0 || !isConclusive(testCase.verdict)) return testCase;
+  const all = [testCase.verdict, ...repeats];
   const failures = all.filter(({ status }) => status === 'fail');
-  return { ...judged, verdict: failures[0] ?? judged.verdict, attempts: { failed: failures.length, of: all.length } };
+  return { ...testCase, verdict: failures[0] ?? testCase.verdict, attempts: { failed: failures.length, of: all.length } };
 }
 
 /** Hides the repeated requests from `all()`. They can still be fetched by key. */
-export const withoutRepeats = ({ repeated = [] }: RunRecord, seen: Responses): Responses =>
-  repeated.length === 0 ? seen : { get: seen.get, all: () => [...seen.all()].filter(({ question }) => !isRepeat(question.key)) };
+export function withoutRepeats({ repeated = [] }: RunRecord, responses: Responses): Responses {
+  if (repeated.length === 0) return responses;
+  return { get: responses.get, all: () => [...responses.all()].filter(({ question: request }) => !isRepeat(request.key)) };
+}

@@ -8,10 +8,15 @@ import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { CheckId } from './check-ids.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-/** These queries select the test cases of a judged run and read the data of their results. `cell` is the stored name for a test case. */
+// These queries select the test cases of a finished run (`view.cells`) and read their results. A test case has its result in `verdict`, and
+// what it tested in `cell`: the check, node, identity and route, whether it went through the balancer (`entry`), and a subdivision that its
+// check defines (`part`). `factors` adds what became known during the run, such as the provider.
 
+/** The union of the result data of all built-in checks. */
 type Data = BuiltInKind['data'] | ProbeData;
+/** The field names of all members of a union. */
 type Names<D> = D extends unknown ? keyof D & string : never;
+/** The types that a field has in the members of a union. */
 type ValueOf<D, Name extends string> = D extends unknown ? (Name extends keyof D ? D[Name] : never) : never;
 
 /** The names of the data fields that some check declares with values of type `V`. */
@@ -30,20 +35,24 @@ export const hasData = (testCase: JudgedCase, name: DataField): boolean => (test
 export const dataIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
   values.some((value) => value === testCase.verdict.data[name]);
 
+/** Reads a string field of the result's data. */
 export const text = (testCase: JudgedCase, name: Field<string>): string | undefined => {
   const value = testCase.verdict.data[name];
   return typeof value === 'string' ? value : undefined;
 };
 
+/** Reads a number field of the result's data. A missing field gives 0. */
 export const count = (testCase: JudgedCase, name: Field<number>): number => {
   const value = testCase.verdict.data[name];
   return typeof value === 'number' ? value : 0;
 };
 
+/** Reads a boolean field of the result's data. A missing field gives false. */
 export const flag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
 
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
+/** Reads a list of strings from the result's data. A missing field gives an empty list. */
 export const texts = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
   const value = testCase.verdict.data[name];
   return isList(value) ? value.filter((item) => typeof item === 'string') : [];
@@ -52,6 +61,7 @@ export const texts = (testCase: JudgedCase, name: Field<readonly string[]>): rea
 export const isMap = (value: Json | undefined): value is { readonly [key: string]: Json } =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+/** Reads an object field of the result's data. A missing field gives an empty object. */
 export const map = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
   const value = testCase.verdict.data[name];
   return isMap(value) ? value : {};
@@ -64,14 +74,15 @@ export const numberIn = (value: Json | undefined, key: string): number => {
 
 export const failed = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail';
 export const passed = (testCase: JudgedCase): boolean => testCase.verdict.status === 'pass';
+/** True if the test case has a conclusive result. */
 export const judged = (testCase: JudgedCase): boolean => failed(testCase) || passed(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
   testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
 
-/** The check of a test case is any string, because users write checks too. */
+/** True if the test case belongs to one of these built-in checks. */
 export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === cell.check);
 
-/** The code of a result is any string, because users' own checks have codes too. */
+/** Accepts any strings as codes, because users' own checks have codes too. */
 const hasCodeAmong = ({ verdict }: JudgedCase, codes: readonly string[]): boolean => codes.includes(verdict.code);
 
 /** True if the result has one of these codes, whether it failed or was inconclusive. */
@@ -94,17 +105,18 @@ export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorCl
 
 export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataIs(testCase, 'refusal', ...refusals);
 
+/** True if the test case failed because the node rejected the caller for one of these reasons. */
 export const refusedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
   failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
 
-/** True for a server error that came from the node or from a store that it needs, and not from a provider. */
+/** True for a server error whose sender (`basis.author`) is the node or a store that the node needs, and not a provider. */
 export const isNodesOwnError = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'internal-error', 'unexpected-status') &&
   testCase.basis?.status === 500 &&
   ['node', 'store', 'unknown'].includes(testCase.basis.author);
 
 /** Groups items by key and keeps their order. Items without a key are omitted. */
-export function groupedBy<T>(items: readonly T[], keyOf: (thing: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
+export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const key = keyOf(item);
@@ -120,11 +132,11 @@ export function groupedBy<T>(items: readonly T[], keyOf: (thing: T) => string | 
 const byCheck = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
 const byProbedNode = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)));
 
-const indexById = oncePer((view: RunView) => new Map(view.cells.map(({ id }, at) => [id, at])));
+const indexById = oncePer((view: RunView) => new Map(view.cells.map(({ id }, index) => [id, index])));
 
 /** Returns the test cases with these ids, in the order of the run. */
 export function casesNamed(view: RunView, ids: Iterable<CaseId>): readonly JudgedCase[] {
-  const indexes = [...new Set(ids)].flatMap((name) => indexById(view).get(name) ?? []);
+  const indexes = [...new Set(ids)].flatMap((id) => indexById(view).get(id) ?? []);
   return indexes.sort((a, b) => a - b).flatMap((index) => view.cells[index] ?? []);
 }
 
@@ -154,14 +166,14 @@ export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[
 /** These checks compare the chats of route-matrix with limits. A chat is judged by all of them together. */
 const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
-/** True if the test case is a chat of route-matrix, or compares such a chat with a limit. */
+/** True if the test case is a chat of route-matrix (the check that calls every route on every node), or compares such a chat with a limit. */
 export const isChat = (testCase: JudgedCase): boolean =>
   testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
 
 /** Returns a key that identifies a chat across checks. */
 const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
-/** Returns the route-matrix chats through an entry. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
+/** Returns the direct or the balanced route-matrix chats. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
   const matrixChats = casesOf(view, 'route-matrix').filter(
     (testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined,
@@ -170,6 +182,7 @@ function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase
     (testCase) => failed(testCase) && testCase.cell.entry === entry,
   );
   if (overLimit.length === 0) return matrixChats;
+  // The list is reversed so that the first exceeded limit of a chat wins.
   const byChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
   return matrixChats.map((testCase) => (passed(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));
 }
@@ -186,6 +199,7 @@ const directChatsByRequest = oncePer((view: RunView) => groupedBy(directChats(vi
 
 export const balancerChats = oncePer((view: RunView) => chats(view, 'balancer'));
 
+/** Returns the test case that sends a series of read requests through the balancer and counts the responses. */
 export const responsesCase = (view: RunView): JudgedCase | undefined =>
   casesOf(view, 'balancer-parity').find((testCase) => testCase.cell.part === 'answers');
 
@@ -196,9 +210,11 @@ export function balancerShare(view: RunView, node: string): { readonly failed: n
   return { failed: numberIn(share, 'failed'), of: numberIn(share, 'of') };
 }
 
+/** Returns the test cases that check whether the balancer sends requests to each node. */
 export const reachCases = (view: RunView): readonly JudgedCase[] =>
   casesOf(view, 'balancer-parity').filter((testCase) => testCase.cell.part === 'reach');
 
+/** Returns the test cases that check whether a node accepts an identity, whether they passed or not. */
 export const acceptedCases = (view: RunView): readonly JudgedCase[] =>
   casesOf(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
 
@@ -222,4 +238,5 @@ export const providersOf = (testCase: JudgedCase): readonly string[] => {
 
 export const unique = <T>(values: Iterable<T>): readonly T[] => [...new Set(values)];
 
+/** Formats a count with its noun: `1 node`, `2 nodes`, `2 identities`. */
 export const plural = (n: number, word: string): string => `${n} ${n === 1 ? word : `${word.replace(/(?<=[^aeiou])y$/, 'ie')}s`}`;

@@ -7,27 +7,32 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { Basis } from './basis.js';
 
-/** A test case (`cell`) with its result (`verdict`). */
+/** A test case together with its result. */
 export interface JudgedCase {
   readonly id: CaseId;
+  /** What was tested: the check, and the node, identity and route that it was applied to. */
   readonly cell: TestCase;
+  /** The properties by which the diagnosis groups results, such as the node and the provider. */
   readonly factors: Factors;
+  /** The result. */
   readonly verdict: TestResult;
-  /** The responses behind a failed or inconclusive result. */
+  /** For a failed or inconclusive result: which component sent the deciding response, and with which status. */
   readonly basis?: Basis;
   /** If the test case was repeated, it failed in `failed` out of `of` attempts. */
   readonly attempts?: { readonly failed: number; readonly of: number };
 }
 
-/** A run record with the result of each test case (`cells`) and all responses (`seen`). It is the input of the diagnosis and the reports. */
+/** A run record together with the results that were computed from it. It is the input of the diagnosis and the reports. */
 export interface RunView {
   readonly record: RunRecord;
   readonly ctx: CheckContext;
+  /** All test cases with their results. */
   readonly cells: readonly JudgedCase[];
+  /** The recorded requests and responses, by request key. */
   readonly seen: Responses;
-  /** The checks that judged the run. A report uses them to say what is needed to test more. */
+  /** The checks that computed the results. A report uses them to list what the user must declare or allow for skipped tests to run. */
   readonly checks?: readonly Check[];
-  /** If several machines probed the cluster, this has one view for each. Their test cases together are those of this view. */
+  /** If several machines probed the cluster, this has one view for each machine. `cells` then holds the test cases of all of them. */
   readonly vantages?: readonly VantageView[];
 }
 

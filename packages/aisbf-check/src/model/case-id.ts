@@ -1,8 +1,9 @@
 import type { TestCase } from './test-case.js';
 
 /**
- * The id of a test case: `check/node/identity/route/entry/part`. Each field is percent-encoded, and `-` stands for a missing one. A record
- * with several vantage points appends `/vantage`. The id contains no ports or counts, so it is the same in every run.
+ * The id of a test case: `check/node/identity/route/entry/part`. `entry` is `direct` or `balancer`, and `part` is a subdivision of the check.
+ * Each field is percent-encoded, and `-` stands for a missing one. If several machines probed the cluster, the name of the machine
+ * (`vantage`) is appended. The id contains no ports or counts, so it is the same in every run.
  */
 export type CaseId = string;
 
@@ -12,6 +13,7 @@ const NEEDS_NO_ENCODING = /^\w[\w.-]*$/;
 function encodeField(value: string | undefined): string {
   if (value === undefined) return '-';
   if (NEEDS_NO_ENCODING.test(value)) return value;
+  // A literal dash is escaped, because a bare dash marks a missing field.
   return value === '-' ? '%2D' : encodeURIComponent(value);
 }
 

@@ -4,17 +4,17 @@ import type { ClusterChange } from './finding.js';
 const ISO_LENGTH = { date: 10, minute: 16, second: 19 };
 
 /** Formats when a change happened: `between 02:00 and 14:10 UTC`. It adds the dates if they differ, and the seconds if the minutes are equal. */
-export function periodOf({ since, seen }: Pick<ClusterChange, 'since' | 'seen'>): string {
-  const areEqualUpTo = (length: number): boolean => since.slice(0, length) === seen.slice(0, length);
-  const start = areEqualUpTo(ISO_LENGTH.date) ? ISO_LENGTH.date + 1 : 0;
+export function periodOf({ since: earliest, seen: latest }: Pick<ClusterChange, 'since' | 'seen'>): string {
+  const areEqualUpTo = (length: number): boolean => earliest.slice(0, length) === latest.slice(0, length);
+  const start = areEqualUpTo(ISO_LENGTH.date) ? ISO_LENGTH.date + 'T'.length : 0;
   const end = areEqualUpTo(ISO_LENGTH.minute) ? ISO_LENGTH.second : ISO_LENGTH.minute;
   const format = (iso: string): string => iso.slice(start, end).replace('T', ' ');
-  return `between ${format(since)} and ${format(seen)} UTC`;
+  return `between ${format(earliest)} and ${format(latest)} UTC`;
 }
 
 const MAX_LINES = 3;
 
-/** Formats the cluster changes that belong to a finding, one per line. Consecutive changes of the same period name it only once. */
+/** Formats the cluster changes that belong to a finding, one per line. A line omits the period if the previous line has the same one. */
 export function changeLines(changes: readonly ClusterChange[] = []): readonly string[] {
   const lines = changes
     .slice(0, MAX_LINES)

@@ -1,4 +1,7 @@
-/** The topics that `gate --against` compares, in the order of its report. Cluster files and records store these ids. */
+// `gate --against` compares the configuration of a candidate cluster with that of a reference cluster. These types hold what it read from
+// both. A source is a node or a store (MySQL or Redis) that reported a part of the configuration.
+
+/** The topics that are compared, in the order of the report. Cluster files and run records store these ids. */
 export const COMPARED_TOPICS = [
   'release',
   'providers',
@@ -18,11 +21,12 @@ export type ComparedTopic = (typeof COMPARED_TOPICS)[number];
 /** One provider, rotation, table or user, as some sources report it. Sources that disagree give several items with one name. */
 export interface ConfigurationItem {
   readonly name: string;
-  /** An item with a single value has it under the empty key. A member of a set has an empty value. */
+  /** The item's values by field name. A single unnamed value has the key `''`. A member of a set is a key whose value is `''`. */
   readonly values: Readonly<Record<string, string>>;
   readonly sources: readonly string[];
 }
 
+/** Everything that was read about one topic. */
 export interface TopicReading {
   /** The nodes, or the store, that gave a valid response. It is never empty. */
   readonly sources: readonly string[];
@@ -40,6 +44,7 @@ export interface DatabaseIdentity {
   readonly startedAt?: number;
 }
 
+/** The Redis server of a cluster, and the key prefixes that the cluster uses in it. */
 export interface RedisUse {
   readonly prefixes: readonly string[];
   /** Absent if Redis did not respond to INFO. The `runId` changes at each restart. */
@@ -58,13 +63,13 @@ export interface ConfigurationSnapshot {
   readonly declares: readonly ('global' | 'mysql')[];
   /** A topic that could not be read is absent. */
   readonly topics: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
-  /** The names from the root page, which needs no token. They are compared if the full listings are not. */
+  /** Only the names of the items, read from a node's root page, which needs no token. They are compared if `topics` cannot be. */
   readonly names: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
   readonly database?: DatabaseIdentity;
   readonly redis?: RedisUse;
 }
 
-/** What `gate --against` read before its run. The record keeps it, so that `judge` gives the same verdict. */
+/** What `gate --against` read before its run. The run record keeps it, so that the `judge` command can later reach the same result. */
 export interface ComparedClusters {
   readonly candidate: ConfigurationSnapshot;
   readonly reference: ConfigurationSnapshot;
@@ -84,6 +89,7 @@ export interface DifferenceKey {
   readonly to?: string;
 }
 
+/** A difference that the user has declared as intended. */
 export interface AcceptedDifference extends DifferenceKey {
   readonly reason: string;
 }

@@ -10,7 +10,10 @@ export type Symptom =
   | 'token-works-here-not-there';
 /** The area in which a finding must be fixed. `harness` is the set-up of aisbf-check itself. */
 export type Fix = 'infrastructure' | 'route-policy' | 'credentials' | 'harness';
-/** The kinds of suspect. `entry` is direct or through the balancer, and `vantage` is the location that probes were sent from. */
+/**
+ * The kinds of suspect. `entry` is the way into the cluster (direct or through the balancer), `vantage` the machine that sent the probes,
+ * `store` MySQL or Redis, `spec` a test that the user wrote, and `everything` the cluster as a whole.
+ */
 export type FactorName =
   | 'node'
   | 'identity'
@@ -24,13 +27,17 @@ export type FactorName =
   | 'spec'
   | 'everything';
 /**
- * How clearly the failures point to the suspects. `aliased` and `ambiguous` mean that other suspects fit the data too (see `rivals`),
- * `everything` that the failures are not limited to any component, and `unattributed` that no explanation was found.
+ * How clearly the failures point to the suspects.
+ * - `attributed`: only these suspects fit.
+ * - `aliased` and `ambiguous`: other suspects fit the data too. See `Finding.rivals`.
+ * - `everything`: the failures are not limited to any component.
+ * - `unattributed`: no explanation was found.
  */
 export type AttributionKind = 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
 
 /** A component that may have caused the failures, such as `{ factor: 'node', level: 'aisbf-2' }`. */
 export interface Suspect {
+  /** The kind of component. */
   readonly factor: FactorName;
   /** The name of the node, route, provider or other component. */
   readonly level: string;
@@ -83,7 +90,7 @@ export interface Finding {
   readonly symptom: Symptom | null;
   readonly layer: Layer | null;
   readonly fix: Fix | null;
-  /** The suspects. */
+  /** The components that are suspected of causing the problem. */
   readonly culprits: readonly Suspect[];
   /** Distinguishes a finding without suspects from other findings with the same id. */
   readonly about?: string;
@@ -98,11 +105,12 @@ export interface Finding {
   readonly next: string;
   /** The ids of the checks whose test cases this finding explains. */
   readonly checks: readonly string[];
-  /** The names of the specs that it explains. It is left out if there are none. */
+  /** The names of the user's specs whose failures this finding explains. It is left out if there are none. */
   readonly specs?: readonly string[];
   readonly attribution: AttributionKind;
   /** Other sets of suspects that would explain the failures too. */
   readonly rivals: readonly (readonly Suspect[])[];
+  /** Set if the finding is tolerated for now, and null otherwise. */
   readonly waived: Waived | null;
   /** The changes since the last green run that affect the suspects. It is absent if there are none, or if there is no such run. */
   readonly changes?: readonly ClusterChange[];

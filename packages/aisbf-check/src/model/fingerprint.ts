@@ -3,10 +3,13 @@ import type { Finding } from './finding.js';
 /** Returns a text that identifies a set of suspects, regardless of their order. */
 export const suspectsName = (suspects: readonly { readonly factor: string; readonly level: string }[]): string =>
   suspects
-    .map(({ factor, level }) => `${factor} ${level}`)
+    .map(({ factor: kind, level: name }) => `${kind} ${name}`)
     .toSorted()
     .join();
 
-/** Returns a text that identifies a finding across runs. It depends on the id and the suspects, but not on the evidence. */
-export const fingerprintOf = ({ id, culprits, about }: Pick<Finding, 'id' | 'culprits' | 'about'>): string =>
-  `${id}: ${about ?? suspectsName(culprits)}`;
+/**
+ * Returns a text that identifies a finding across runs. It depends on the id and the suspects, but not on the evidence. A finding without
+ * suspects may name its subject in `about` instead.
+ */
+export const fingerprintOf = ({ id, culprits: suspects, about }: Pick<Finding, 'id' | 'culprits' | 'about'>): string =>
+  `${id}: ${about ?? suspectsName(suspects)}`;

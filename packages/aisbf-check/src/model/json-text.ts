@@ -4,16 +4,21 @@
  */
 export const MAX_JSON_LEVELS = 500;
 
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const isOpening = (code: number): boolean => code === 0x5b || code === 0x7b;
-const isClosing = (code: number): boolean => code === 0x5d || code === 0x7d;
+const QUOTE = '"'.charCodeAt(0);
+const BACKSLASH = '\\'.charCodeAt(0);
+const OPEN_BRACKET = '['.charCodeAt(0);
+const CLOSE_BRACKET = ']'.charCodeAt(0);
+const OPEN_BRACE = '{'.charCodeAt(0);
+const CLOSE_BRACE = '}'.charCodeAt(0);
+const isOpening = (code: number): boolean => code === OPEN_BRACKET || code === OPEN_BRACE;
+const isClosing = (code: number): boolean => code === CLOSE_BRACKET || code === CLOSE_BRACE;
 
 /** Returns the index after the closing quote of the string whose content starts at `from`. Escaped quotes are skipped. */
 function endOfString(text: string, from: number): number {
   for (let quoteIndex = text.indexOf('"', from); quoteIndex !== -1; quoteIndex = text.indexOf('"', quoteIndex + 1)) {
     let firstBackslash = quoteIndex;
     while (firstBackslash > from && text.charCodeAt(firstBackslash - 1) === BACKSLASH) firstBackslash--;
+    // An even number of backslashes escape each other, and not the quote.
     if ((quoteIndex - firstBackslash) % 2 === 0) return quoteIndex + 1;
   }
   return text.length;

@@ -5,13 +5,16 @@ import type { Bearer, Destination } from './probe-request.js';
 /** The fields that identify an HTTP request. Requests with equal parts get the same key, and are sent only once. */
 export interface KeyParts {
   readonly to: Destination;
+  /** Which token the request carries. */
   readonly bearer: Bearer;
   readonly method: string;
   readonly path: string;
   readonly body?: unknown;
   readonly form?: unknown;
+  /** The name of the cookie jar, for a request within a dashboard session. */
   readonly jar?: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** True if the request needs a new connection. */
   readonly fresh?: boolean;
   /** Distinguishes otherwise equal requests that must each be sent. */
   readonly nth?: number | string;
@@ -22,9 +25,10 @@ const hashText = (text: string, length = 12): string => hash('sha256', text, 'he
 /** Returns the first hexadecimal digits of the SHA-256 of a value, serialised as JSON with sorted keys. */
 export const digest = (value: unknown, length?: number): string => hashText(stringify(value), length);
 
-/** Returns the name of a destination, such as `aisbf-1`, `balancer` or `neighbour:staging`. */
+/** Returns the name of a destination: `aisbf-1` for a node, `balancer`, or `neighbour:staging` for another environment. */
 export function destinationName(to: Destination): string {
-  return to.kind === 'node' ? to.id : to.kind === 'balancer' ? 'balancer' : `neighbour:${to.name}`;
+  if (to.kind === 'node') return to.id;
+  return to.kind === 'balancer' ? 'balancer' : `neighbour:${to.name}`;
 }
 
 /** These names are part of the keys in stored records, so they must not be reworded. */
@@ -45,7 +49,10 @@ function bearerName(bearer: Bearer): string {
   }
 }
 
-/** Serialises a request without body, form or headers. A run has thousands of them, so the keys are written in order and not sorted. */
+/**
+ * Serialises a request without body, form or headers. It is a fast path for the thousands of such requests in a run: the fields are listed
+ * in alphabetical order here, so the text equals that of `stringify` without any sorting.
+ */
 function stringifyBareRequest({ to, bearer, method, path, jar, fresh, nth }: KeyParts): string {
   const withSortedKeys = <T extends Destination | Bearer>(named: T) => ({
     id: 'id' in named ? named.id : undefined,

@@ -1,6 +1,9 @@
 import type { ProbeRequest } from './probe-request.js';
 
-/** Why a probe got no usable response. The classes up to `unreachable` describe the behaviour of an HTTP target, and are never retried. */
+// A probe is one request of a run, to a node, the balancer or a store (MySQL or Redis). These types describe what came back, in the form
+// in which the run record stores it.
+
+/** Why a probe got no usable response. The classes from `refused` to `unreachable` are failures of an HTTP target, and are never retried. */
 export type ErrorClass =
   | 'refused'
   | 'reset'
@@ -39,7 +42,7 @@ export type ErrorClass =
   /* The machine that sends the probes failed: it ran out of file descriptors or local ports, or a name lookup failed briefly. */
   | 'observer';
 
-/** What failed on the connection to the proxy from the cluster file, or between that proxy and the target according to the proxy. */
+/** What failed when a request went through the proxy that the cluster file declares. `target-unreachable` is the proxy's own report. */
 export type ProxyTrouble = 'unreachable' | 'credentials' | 'denied' | 'target-unreachable' | 'failed';
 
 export interface HttpResponse {
@@ -80,29 +83,32 @@ export interface SqlResponse {
 export interface StoreWatch {
   /** How long the watch has been running. */
   readonly forMs: number;
+  /** The number of replies. `medianMs` is their median latency. */
   readonly replies: number;
   readonly medianMs: number;
   /** The slow replies. `sentMs` counts from the start of the watch, and `blockedMs` is the part of the wait in which this process was blocked. */
   readonly late: readonly { readonly sentMs: number; readonly tookMs: number; readonly blockedMs: number }[];
   /** The first round trips of the watch. They are kept only if one failed or was slow. */
   readonly looks?: readonly (readonly [sentMs: number, tookMs: number, kind: 'pings' | 'reads' | 'writes', failed: boolean])[];
-  /** How often the store refused or closed a connection, and the error messages. */
+  /** How often the store refused or closed a connection. `words` holds the error messages. */
   readonly lost: { readonly times: number; readonly words: readonly string[] };
-  /** How many writes were tried and refused, and the error messages. */
+  /** How many writes were tried and refused. `words` holds the error messages. */
   readonly writes: { readonly tried: number; readonly refused: number; readonly words: readonly string[] };
   /** Commands that the account may not send. */
   readonly denied: readonly string[];
-  /** How many canary keys were written, and how many vanished before they expired. `goneAfterMs` has the lifetimes of the first of those. */
+  /** Canaries are test keys that reveal evictions. `gone` counts those that vanished early; `goneAfterMs` has the first few lifetimes. */
   readonly canaries: { readonly written: number; readonly gone: number; readonly goneAfterMs: readonly number[] };
   /** The statistics that the store reports, at the start of the watch and now. It is absent if the account may not read them. */
   readonly said?: { readonly before: Readonly<Record<string, string>>; readonly now: Readonly<Record<string, string>> };
 }
 
+/** The result of a Redis probe. Which fields are set depends on the command. */
 export interface RedisResponse {
   readonly kind: 'redis';
   readonly ttl?: number;
   readonly idleSeconds?: number;
   readonly keys?: readonly string[];
+  /** The number of keys under each prefix. */
   readonly counts?: Readonly<Record<string, number>>;
   /** The number of keys that belong to no group of `counts`. */
   readonly others?: number;
@@ -144,11 +150,13 @@ export interface TlsResponse {
 /** The result of a `BracketRequest`, which reads a store before and after some HTTP requests. */
 export interface BracketResponse {
   readonly kind: 'bracket';
+  /** The outcomes of the reads before the HTTP requests. */
   readonly before: readonly Outcome[];
   /** The keys of those HTTP requests. Each has its own observation. */
   readonly stimuli: readonly string[];
   /** The reads that ran during the HTTP requests. `atMs` is when the result arrived, in milliseconds since the run began. */
   readonly meanwhile?: readonly { readonly outcome: Outcome; readonly satisfied: boolean; readonly atMs: number }[];
+  /** The reads after the HTTP requests. `satisfied` is true if a read met the condition that it waited for. */
   readonly after: readonly { readonly outcome: Outcome; readonly satisfied: boolean; readonly waitedMs: number }[];
   /** The number of rows that the teardown deleted. It proves that the test rows existed until the end. */
   readonly removed?: number;
@@ -160,7 +168,7 @@ export interface BracketResponse {
 export interface Watched {
   /** It is absent if the store itself was polled. */
   readonly node?: string;
-  /** When the first poll that showed the change was sent and returned, measured from the change. It is absent if no poll showed it. */
+  /** When the first poll that showed the change was sent (`askedMs`) and answered (`cameMs`), counted from the change. Absent if none did. */
   readonly shown?: { readonly askedMs: number; readonly cameMs: number };
   /** The number of polls. */
   readonly asked: number;
@@ -179,7 +187,7 @@ export interface ConvergenceResponse {
 
 export type Response = HttpResponse | SqlResponse | RedisResponse | TlsResponse | BracketResponse | ConvergenceResponse;
 
-/** Why a probe was not sent. `not-asked` means that the run never requested it, so the record lacks it. */
+/** Why a probe was withheld, that is, not sent. `need-missing` is a missing prerequisite, and `not-asked` a probe that the run never requested. */
 export type WithheldBecause =
   | 'would-trip-cooldown'
   | 'effect-not-allowed'
@@ -234,10 +242,11 @@ export interface SideProbe {
 
 /** One probe with its outcome and timing, as the run record stores it. It never contains a token. */
 export interface Observation {
-  /** The probe. */
+  /** The probe that was sent. */
   readonly question: ProbeRequest;
   readonly outcome: Outcome;
   readonly attempt: number;
+  /** Checks send their probes in rounds, because later probes may depend on earlier responses. This is the number of the round. */
   readonly round: number;
   /** The W3C Trace Context header of the last attempt, for finding the request in a node's log. All requests of a run share one trace. */
   readonly traceparent?: string;

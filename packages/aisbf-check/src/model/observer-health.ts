@@ -1,4 +1,7 @@
-/** The health of the observer, the machine that sent the probes, during a run. Values that its operating system does not report are absent. */
+/**
+ * Measures how overloaded the observer, the machine that sent the probes, was during a run. A value is absent if the operating system does
+ * not report it.
+ */
 export interface ObserverHealth {
   /** The event loop delay of this process. */
   readonly loopDelayMs: { readonly p50: number; readonly p99: number; readonly max: number };
@@ -16,5 +19,5 @@ export interface ObserverHealth {
   /** Connections that were reset, closed early or timed out. */
   readonly lostConnections: number;
   /** The periods in which this process was too slow for reliable timings, as start and end in milliseconds since the run began. */
-  readonly starved: readonly (readonly [number, number])[];
+  readonly starved: readonly (readonly [fromMs: number, toMs: number])[];
 }

@@ -15,9 +15,13 @@ function componentOf(destination: Destination): Component {
   return { kind: destination.kind, id: destination.kind === 'node' ? destination.id : destination.name };
 }
 
-/** A node queries MySQL for a token that is not in its configuration files, and for a login. An object in a form stands for a password. */
-const needsDatabase = ({ bearer, form = {} }: HttpRequest): boolean =>
-  bearer.kind === 'wrong' || bearer.kind === 'ephemeral' || Object.values(form).some((value) => typeof value === 'object');
+/** True if a node must query MySQL for this request: for a login, or for a token that is not in the node's configuration files. */
+function needsDatabase({ bearer, form = {} }: HttpRequest): boolean {
+  // A `wrong` token is unknown on purpose, and an `ephemeral` one exists only as a test row in the database.
+  if (bearer.kind === 'wrong' || bearer.kind === 'ephemeral') return true;
+  // A login form holds its password as a reference object. All other form values are strings.
+  return Object.values(form).some((value) => typeof value === 'object');
+}
 
 function httpPath(request: HttpRequest, servedBy: string | undefined): readonly Component[] {
   return [
@@ -40,8 +44,10 @@ export function pathOf(request: ProbeRequest, http?: HttpResponse): readonly Com
       return [MYSQL];
     case 'redis':
       return [REDIS];
+    // The last two kinds consist of several steps. A bracket reads a store before and after some HTTP requests.
     case 'bracket':
       return [...request.setup, ...request.before, ...request.after.map(({ read }) => read)].flatMap((step) => pathOf(step));
+    // A convergence makes changes and waits until the nodes show them.
     case 'convergence':
       return [...request.setup, ...request.changes.map(({ make }) => make)].flatMap((step) => pathOf(step));
   }

@@ -3,12 +3,16 @@ import type { Refusal } from './refusal.js';
 import type { HttpMethod } from './spec.js';
 import type { StepOptions } from './step-options.js';
 
+// A probe is a request that a check wants sent, to a node, the balancer or a store (MySQL or Redis). Checks only describe probes, with the
+// types in this file. The runner sends them, and stores them with their responses in the run record.
+
 /** The properties of a probe by which the diagnosis groups results. */
 export interface Factors {
   /** The target node, or the node that served the request if the balancer names it. */
   readonly node?: string;
   readonly identity?: string;
   readonly route?: string;
+  /** Whether the request goes directly to a node or through the balancer. */
   readonly entry?: 'direct' | 'balancer';
   readonly environment?: string;
   /** The provider of a direct chat. It is absent for rotations. */
@@ -40,7 +44,7 @@ export type Destination =
  */
 export interface ChatHarm {
   readonly kind: 'direct' | 'rotation' | 'autoselect';
-  /** Every provider that the chat may reach. If they are unknown, the chat is sent only with `sentinel` or with `allow: [harm]`. */
+  /** Every provider that the chat may reach. If they are unknown, the chat needs a group in `sentinel`, or the user's `allow: [harm]`. */
   readonly providers: readonly string[] | undefined;
   /**
    * The group of a chat whose providers are unknown. Only one chat of a group is in flight in the whole cluster, and the rest of the group
@@ -49,13 +53,13 @@ export interface ChatHarm {
   readonly sentinel?: string;
   /** The highest latency that the routes using this chat accept, if they set one. A provider that is slower gets no further chats. */
   readonly lateAfterMs?: number;
-  /** The same chat with another prompt. It is sent right after a slow response, because a single one may be chance. */
+  /** The same chat with another prompt. It is sent right after a slow response, because one slow response may be chance. */
   readonly again?: { readonly key: string; readonly body: unknown };
   /** The key of the slow chat that this chat repeats. */
   readonly confirms?: string;
   /** True for a stream. One failed stream already causes a cooldown, so the provider must have completed a chat on that node first. */
   readonly stream?: true;
-  /** The release drops the last chunk and `[DONE]` from the streams of a provider that this chat may reach. */
+  /** True if this AISBF release drops the last chunk and `[DONE]` from the streams of a provider that this chat may reach. */
   readonly mayEndEarly?: true;
   /** True for an inference request that is no chat, such as one for embeddings. Any 2xx response is a success then. */
   readonly isOtherInference?: true;
@@ -65,6 +69,7 @@ export interface ChatHarm {
   readonly variant?: string;
 }
 
+/** The fields that all kinds of probe have. */
 interface Base {
   /** Identifies the request. Requests with equal keys are sent once and share the observation. See `requestKey`. */
   readonly key: string;
@@ -72,7 +77,7 @@ interface Base {
   readonly factors: Factors;
   /** True if earlier versions did not send this request. A result stays valid if the record of an aborted run lacks it. */
   readonly isOptional?: true;
-  /** Set on the requests of specs. */
+  /** Set on the requests of specs, which are the tests that the user wrote. */
   readonly step?: StepOptions;
 }
 
@@ -124,6 +129,7 @@ export type SqlValue = string | number | null | { readonly ephemeral: string } |
 
 export interface SqlRequest extends Base {
   readonly kind: 'sql';
+  /** The MySQL account to use: the read-only one, the one that may write test rows, or that of the nodes. */
   readonly account: 'read' | 'write' | 'nodes';
   readonly sql: string;
   readonly params: readonly SqlValue[];
@@ -137,7 +143,7 @@ export interface SqlRequest extends Base {
 
 export interface RedisRequest extends Base {
   readonly kind: 'redis';
-  readonly op: /** TTL in seconds: -2 absent, -1 none. */
+  readonly op: /** Reads the TTL in seconds. It is -2 if the key does not exist, and -1 if the key never expires. */
     | { readonly name: 'ttl'; readonly key: string }
     /** Seconds since a client last read or wrote the key. This command does not reset that time. */
     | { readonly name: 'idle'; readonly key: string }
@@ -169,6 +175,7 @@ export type ReadRequest = SqlRequest | RedisRequest;
 /** The condition that a read of a store must meet. The read is repeated until then, for at most `withinMs`. */
 export type Until =
   | { readonly kind: 'key-exists' }
+  /** Any result will do, so the store is read only once. */
   | { readonly kind: 'once' }
   /** The first row's `column` has risen by exactly `by` since the read in `before`. */
   | { readonly kind: 'risen-by'; readonly column: string; readonly by: number };
@@ -204,14 +211,17 @@ export interface Watcher {
   readonly node?: string;
   /** These requests are sent before each poll, to make the node reload its data. */
   readonly first?: readonly HttpRequest[];
-  /** The poll. It is repeated while its response meets `meanwhile`, until it meets `until` or times out. Any other response ends the polling. */
+  /** The polling request. It is repeated until it times out, or until a response no longer meets `meanwhile`. */
   readonly ask: Step;
+  /** A response that meets this condition shows the change. */
   readonly until: ResponseCondition;
+  /** A response that meets this condition still shows the old state. */
   readonly meanwhile: ResponseCondition;
 }
 
 export type Step = SqlRequest | HttpRequest;
 
+/** One change to the cluster. The request `make` causes it, and every watcher must see it within `withinMs`. */
 export interface Change {
   readonly name: string;
   readonly make: Step;

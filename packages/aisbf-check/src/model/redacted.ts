@@ -1,7 +1,7 @@
 /** Returns the placeholder for a secret that a node returned. Equal secrets get equal digests, but only within one run. */
 export const redactedAs = (digest: string): string => `[redacted:${digest}]`;
 
-/** Source of a regular expression that matches {@link redactedAs}. In an export the digest is a numbered word such as `x12`. */
+/** Source of a regular expression that matches {@link redactedAs}. An exported run record has short labels such as `x12` in place of digests. */
 export const REDACTED = String.raw`\[redacted:\w{1,16}\]`;
 
 const EVERY_REDACTED = new RegExp(REDACTED, 'g');

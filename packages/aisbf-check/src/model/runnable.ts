@@ -1,5 +1,7 @@
 import { basename, delimiter, dirname } from 'node:path';
 
+// Messages suggest commands such as `aisbf-check doctor`. This file adds `npx` to them where the user could not run them otherwise.
+
 /** How this process was started. */
 export interface Invocation {
   /** Path of the program: `process.argv[1]`. */
@@ -9,17 +11,19 @@ export interface Invocation {
   readonly code: string;
 }
 
-const isInstalled = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path);
+const isInNodeModules = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path);
 
 /**
  * Whether the user needs `npx` to run the program, because it is installed in a project and not globally. The PATH of a process that npm
  * started proves nothing: npm adds the project's programs to it, but the user's shell does not.
  */
 export function needsNpx({ program, env, code }: Invocation): boolean {
-  if (!/^aisbf-check(\.js)?$/.test(basename(program))) return isInstalled(code);
-  if (!isInstalled(program)) return false;
+  const isUsedAsLibrary = !/^aisbf-check(\.js)?$/.test(basename(program));
+  if (isUsedAsLibrary) return isInNodeModules(code);
+  if (!isInNodeModules(program)) return false;
   const isStartedByNpm = env['npm_command'] !== undefined || env['npm_lifecycle_event'] !== undefined;
-  return isStartedByNpm || !(env['PATH'] ?? '').split(delimiter).includes(dirname(program));
+  const isOnPath = (env['PATH'] ?? '').split(delimiter).includes(dirname(program));
+  return isStartedByNpm || !isOnPath;
 }
 
 const COMMANDS = [
@@ -48,20 +52,21 @@ const COMMANDS = [
 ];
 /** An ANSI colour code. It ends with a letter, so there is no word boundary after it. */
 const COLOR = '\u001b\\[[\\d;]*m';
-/**
- * Matches `aisbf-check` at the start of a command line. It does not match the end of a path, a command that already has `npx`, a usage line,
- * or a command that another command runs with the right PATH (`lab -- aisbf-check ...`).
- */
-const COMMAND = new RegExp(
-  `(?=aisbf-check )(?<=^|[^\\w./@-]|${COLOR})(?<!npx\\s+(?:--?[\\w-]+\\s+)*|-- |Usage: )aisbf-check(?= (?:${COMMANDS.join('|')})(?![\\w-]))`,
-  'gm',
-);
+/** This lookahead changes no match. It only spares the slower lookbehinds at all other positions. */
+const AT_PROGRAM_NAME = '(?=aisbf-check )';
+/** The name must begin a word, and must not be the end of a path. */
+const AT_WORD_START = `(?<=^|[^\\w./@-]|${COLOR})`;
+/** Excludes a command that already has `npx`, one that another command runs (`lab -- aisbf-check ...`), and a usage line. */
+const NOT_AFTER_PREFIX = '(?<!npx\\s+(?:--?[\\w-]+\\s+)*|-- |Usage: )';
+const BEFORE_SUBCOMMAND = `(?= (?:${COMMANDS.join('|')})(?![\\w-]))`;
+/** Matches `aisbf-check` at the start of a suggested command. */
+const COMMAND = new RegExp(`${AT_PROGRAM_NAME}${AT_WORD_START}${NOT_AFTER_PREFIX}aisbf-check${BEFORE_SUBCOMMAND}`, 'gm');
 
-/** A printed command may be pasted where the package is missing. Without the option, npx would install whatever the registry has under our name. */
+/** A printed command may be pasted where the package is missing. Without `--no-install`, npx would then download a package of that name. */
 const WITH_NPX = 'npx --no-install aisbf-check';
 
 /** Adds `npx` to every aisbf-check command in a text, if a user who started the program like this needs it. */
-export const runnableAs = (text: string, start: Invocation): string => (needsNpx(start) ? text.replace(COMMAND, WITH_NPX) : text);
+export const runnableAs = (text: string, invocation: Invocation): string => (needsNpx(invocation) ? text.replace(COMMAND, WITH_NPX) : text);
 
 /** Applies {@link runnableAs} for the current process. Every text for users passes through here, and a second pass changes nothing. */
 export const runnable = (text: string): string =>

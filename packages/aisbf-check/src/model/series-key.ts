@@ -1,11 +1,13 @@
 import { digest } from './key.js';
 import type { BracketRequest, ConvergenceRequest, ProbeRequest } from './probe-request.js';
 
+// A probe is a request that a check sends, and its key identifies it in the run record. This file builds the keys of probes with several steps.
+
 const keysOf = (requests: readonly ProbeRequest[]): readonly string[] => requests.map(({ key }) => key);
 
 /**
- * Returns the key that identifies a bracket, a probe that reads a store before and after some HTTP requests. The key depends on the keys of
- * its steps, except for the reads in `meanwhile`, which do not change its effect.
+ * Returns the key of a bracket, a probe that reads a store before and after some HTTP requests (the stimuli). The key covers all steps but
+ * the reads that run during the stimuli, because those reads do not change what the probe does.
  */
 export function bracketKey(
   title: string,
@@ -24,7 +26,7 @@ export function convergenceKey(
     name,
     make.key,
     withinMs,
-    keysOf(watchers.map(({ ask }) => ask)),
+    keysOf(watchers.map(({ ask: pollRequest }) => pollRequest)),
   ]);
   return `${title} #${digest([keysOf(setup), changeKeys, keysOf(teardown)])}`;
 }

@@ -28,5 +28,9 @@ export function shellSecret(name: string): string {
  * Returns the shell expression for the URL of Redis. If the URL is written in the cluster file, even in part, no variable or record holds it.
  * The expression then makes the shell tell the user to set `REDIS_URL`.
  */
-export const shellRedisUrl = ({ url: { name }, isUrlComposed }: { readonly url: Secret; readonly isUrlComposed?: boolean }): string =>
-  !isUrlComposed && /^\w+$|[/\\]/.test(name) ? shellSecret(name) : `\${REDIS_URL:?set it to redis.url of the cluster file}`;
+export function shellRedisUrl({ url, isUrlComposed }: { readonly url: Secret; readonly isUrlComposed?: boolean }): string {
+  const isVariableOrFile = /^\w+$|[/\\]/.test(url.name);
+  // A composed URL was put together from text in the cluster file and secrets.
+  if (isVariableOrFile && !isUrlComposed) return shellSecret(url.name);
+  return `\${REDIS_URL:?set it to redis.url of the cluster file}`;
+}

@@ -1,4 +1,4 @@
-/** The codes and data of the results of specs. A test case of a spec has the check `specs`, and the name of the spec as its `part`. */
+/** The result codes and result data of specs. A spec is a test that the user wrote in a spec file, as steps with expectations. */
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
     | 'unmet-expectation'
@@ -21,13 +21,13 @@ export interface SpecKind {
     readonly receivedJson: string;
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
     readonly failedOn: readonly string[];
-    /** The other targets of that step. */
+    /** The nodes, or `balancer`, on which that step did not fail. */
     readonly passedOn: readonly string[];
     /** The time that the steps took, without waiting in the queue of the runner. */
     readonly latencyMs: number;
     /** For a step with `within`: how long each node took to meet it, in milliseconds. */
     readonly convergedAfterMs: Readonly<Record<string, number>>;
-    /** The providers at which a call of this test failed. Without `harm`, such a test must not be repeated. */
+    /** The providers at which a call of this test failed. A repetition could put them into cooldown, so it needs `allow: [harm]`. */
     readonly failedProviders: readonly string[];
   };
 }

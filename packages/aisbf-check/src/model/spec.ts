@@ -1,6 +1,9 @@
 import type { Effect } from './effect.js';
 import type { Json } from './test-result.js';
 
+// A spec is a test that the user writes in a spec file: steps that send requests, each with expectations on the response. These types
+// describe a spec after the loader has parsed and normalized the file.
+
 /** The identity name that sends no token. */
 export const NOBODY = 'nobody';
 
@@ -11,7 +14,7 @@ export const SPECS_CHECK = 'specs';
 export interface SourceLocation {
   readonly line: number;
   readonly column: number;
-  /** The text of that line. The record keeps it, so that `judge` can show a code frame without the file. */
+  /** The text of that line. The run record keeps it, so that a report can quote the line without the file. */
   readonly text: string;
 }
 
@@ -45,6 +48,7 @@ export type Expected =
   | { readonly kind: 'header'; readonly name: string; readonly matcher: Matcher }
   /** The expression applies to the JSON body, to the rows of an SQL step, or to the keys of a Redis scan. */
   | { readonly kind: 'json'; readonly expression: string; readonly matcher: Matcher }
+  /** The body must match the schema of this name that comes with the tool. */
   | { readonly kind: 'shippedSchema'; readonly name: string }
   | { readonly kind: 'schema' | 'contentSchema'; readonly schema: JsonSchema }
   | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
@@ -64,7 +68,7 @@ export interface ChatAction {
   readonly model: string;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };
-  /** True if the spec says `cache: allow`. The chat then gets no unique marker. */
+  /** True if the spec says `cache: allow`. Otherwise a unique marker is added to the chat, so that no cached response can answer it. */
   readonly allowsCache?: true;
   /** True sends a stream even if it may put an Ollama provider into cooldown. */
   readonly forceStream?: true;
@@ -159,11 +163,11 @@ export interface Spec {
   readonly skip?: string;
   /** From `passes: 2 of 3`. */
   readonly passes?: { readonly needed: number; readonly attempts: number };
-  /** True allows the spec to list the models of a user other than the test user, which freezes that user's configuration on a released node. */
+  /** True allows the spec to list the models of a user other than the test user. After that, an AISBF node ignores changes to that user's configuration. */
   readonly mayFreezeConfig?: true;
 }
 
-/** An entry of `routes` or `consistency`, as reports list it among the specs. Its name is `route ID` or `consistency ID`. */
+/** The cluster file's `routes` and `consistency` entries are specs in short form. Reports list each as `route ID` or `consistency ID`. */
 export interface ShortForm extends Pick<Spec, 'name' | 'file' | 'at' | 'tags' | 'severity'> {
   /** The position of each key that states an expectation. */
   readonly keys: Readonly<Record<string, SourceLocation>>;

@@ -1,7 +1,8 @@
+/** The part of the system that a check or a finding is about. */
 export type Layer = 'balancer' | 'node' | 'database' | 'cache' | 'auth' | 'provider' | 'route' | 'network';
 export type Severity = 'critical' | 'error' | 'warning';
 
-/** The unit that gets one result: a check, applied to a combination of node, identity, route and entry. Fields that do not apply are absent. */
+/** One check, applied to one combination of node, identity and route. Each test case gets one result. Fields that do not apply are absent. */
 export interface TestCase {
   readonly check: string;
   readonly node?: string;

@@ -1,12 +1,15 @@
 /** Rows or keys that a run writes to a cluster and must remove again. */
 export interface TestData {
-  /** Such as `a test row in user_rotations of cluster example`. */
+  /** Describes the data, such as `a test row in user_rotations of cluster example`. */
   readonly what: string;
   /** The SQL statement or Redis command that removes it, ready to paste. */
   readonly removal: string;
 }
 
-/** `written` is reported before the write is sent, because the process may end while it waits for the response. */
+/**
+ * `written` is reported before the write is sent, because the process may end while it waits for the response. `left` means that the
+ * cleanup failed.
+ */
 export type TestDataState = { readonly state: 'written' | 'removed' } | { readonly state: 'left'; readonly why: string };
 
 export type TestDataEvent = TestData & TestDataState;
@@ -21,7 +24,7 @@ export class Leftovers {
     else this.#events.set(key, event);
   }
 
-  /** One message for each leftover. Its last line is the statement alone. */
+  /** One message for each leftover. The removal command is alone on the last line, so that it is easy to copy. */
   get messages(): readonly string[] {
     return [...this.#events.values()].map((event) => {
       const why = event.state === 'left' ? event.why : 'the process was ended first';

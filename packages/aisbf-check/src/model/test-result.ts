@@ -34,10 +34,13 @@ export type ProbeCode =
   | 'store-access'
   /* The responses allow no conclusion. */
   | 'inconclusive'
+  /* The machine that runs this tool failed or was too busy. */
   | 'observer-failed'
   /* The proxy from the cluster file failed, so the request did not reach its target. See `data.proxy` and `data.trouble`. */
   | 'proxy-failed'
+  /* The probe was not sent. See `data.because`. */
   | 'withheld'
+  /* A prerequisite is missing. See `data.need` and `data.declare`. */
   | 'need-missing';
 
 /** The result data that goes with a {@link ProbeCode}. */
@@ -60,7 +63,9 @@ export type ProbeData = {
   readonly declare: string;
   /** The permissions that would help. */
   readonly allow: string;
+  /** The URL of the proxy that failed. */
   readonly proxy: string;
+  /** What failed at that proxy. */
   readonly trouble: string;
 };
 

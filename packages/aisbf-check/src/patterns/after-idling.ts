@@ -5,6 +5,10 @@ import { findFailureThreshold } from './split.js';
 export const MIN_AFTER_IDLING = 3;
 /** No server closes an idle connection sooner than this. */
 const MIN_IDLE_MS = 100;
+/** At least this share of the requests after such an idle time must fail. */
+const MIN_FAILURE_SHARE = 0.5;
+/** The distances to try between two requests on the same connection, besides the number of upstreams. */
+const COMMON_LAGS = [1, 2, 3];
 
 /** Returns the idle time before each request: the time since the end of the request `lag` positions earlier. */
 export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[] =>
@@ -16,10 +20,11 @@ export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[
  */
 export const afterIdling: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_AFTER_IDLING) return undefined;
-  const lags = [1, 2, 3, new Set(samples.map(({ upstream }) => upstream)).size];
-  const [best] = lags
+  const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
+  // Each lag gives an idle time (`limit`) from which requests fail. The one that is least likely to be chance (`logChance`) wins.
+  const [best] = [...COMMON_LAGS, upstreamCount]
     .flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? [])
-    .filter(({ limit, share }) => limit >= MIN_IDLE_MS && share >= 0.5)
+    .filter(({ limit, share }) => limit >= MIN_IDLE_MS && share >= MIN_FAILURE_SHARE)
     .toSorted((a, b) => a.logChance - b.logChance);
   return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

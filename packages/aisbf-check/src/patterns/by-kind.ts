@@ -6,8 +6,10 @@ import { NEARLY_ALL, splitBy } from './split.js';
 export const byKind: FailurePattern = (samples) => {
   const kinds = [...new Set(failuresIn(samples).flatMap((sample) => sample.kinds))];
   const fits = kinds.flatMap((kind): readonly Fit[] => {
-    const { share = 0, logChance } = splitBy(samples, (sample) => sample.kinds.includes(kind), kinds.length) ?? {};
-    if (logChance === undefined) return [];
+    const split = splitBy(samples, (sample) => sample.kinds.includes(kind), kinds.length);
+    if (split === undefined) return [];
+    // `share` is the failure rate of this kind. `logChance` is the logarithm of the probability that random failures would fit as well.
+    const { share, logChance } = split;
     if (share >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
     return [{ pattern: 'some', detail: `namely ${Math.round(100 * share)} % of the ${kind}`, logChance }];
   });

@@ -22,11 +22,14 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
     previousMs = fromMs;
     const predictsRejection = tokens < 1;
     if (predictsRejection !== failed) misses += 1;
-    // A rejection shows that the bucket is empty, whoever emptied it.
+    // A rejection shows that no whole token is left, whoever took them. After a success, the bucket may owe at most one token.
     tokens = failed ? tokens % 1 : Math.max(-1, tokens - 1);
   }
   return misses;
 }
+
+/** The logarithm of probability 1. As a `logChance`, it means that there is no evidence for the pattern. */
+const NO_EVIDENCE = 0;
 
 const WINDOW_MS = 2000;
 
@@ -47,16 +50,20 @@ export const byRate: FailurePattern = (samples) => {
   const failures = failuresIn(samples).length;
   const rarerOutcomeCount = Math.min(failures, samples.length - failures);
   const firstFailure = samples.findIndex(({ failed }) => failed);
-  if (rarerOutcomeCount < MIN_OF_EACH_OUTCOME || firstFailure < 1 || samples.slice(firstFailure).every(({ failed }) => failed))
-    return undefined;
-  const misses = Math.min(
-    ...BURST_SHARES.flatMap((share) => RATES.map((rate) => countMisses(samples, Math.ceil(share * firstFailure), rate))),
-  );
+  if (rarerOutcomeCount < MIN_OF_EACH_OUTCOME) return undefined;
+  const succeedsAtFirst = firstFailure > 0;
+  const recovers = samples.slice(firstFailure).some(({ failed }) => !failed);
+  if (!succeedsAtFirst || !recovers) return undefined;
+  const burstSizes = BURST_SHARES.map((share) => Math.ceil(share * firstFailure));
+  const misses = Math.min(...burstSizes.flatMap((burst) => RATES.map((rate) => countMisses(samples, burst, rate))));
+  // The chance is the number of failure arrangements that some rate predicts this well, divided by the number of all arrangements.
   const logEquallyGoodFits = logChoose(samples.length, misses) + Math.log(RATES.length);
-  const bucketLogChance = misses > MAX_MISS_SHARE * rarerOutcomeCount ? 0 : logEquallyGoodFits - logChoose(samples.length, failures);
+  const bucketFits = misses <= MAX_MISS_SHARE * rarerOutcomeCount;
+  const bucketLogChance = bucketFits ? logEquallyGoodFits - logChoose(samples.length, failures) : NO_EVIDENCE;
   // Concurrent requests may race for the next token, which defeats the simulation. They still fail only after many recent requests.
-  const windowLogChance =
-    countFailureStreaks(samples) < MIN_OF_EACH_OUTCOME ? 0 : (findFailureThreshold(samples, recentRequestCounts(samples))?.logChance ?? 0);
+  const failsRepeatedly = countFailureStreaks(samples) >= MIN_OF_EACH_OUTCOME;
+  const windowThreshold = failsRepeatedly ? findFailureThreshold(samples, recentRequestCounts(samples)) : undefined;
+  const windowLogChance = windowThreshold?.logChance ?? NO_EVIDENCE;
   const detail = `consistent with a rate limit that set in after ${firstFailure} requests`;
   return { pattern: 'by-rate', detail, logChance: Math.min(bucketLogChance, windowLogChance) };
 };

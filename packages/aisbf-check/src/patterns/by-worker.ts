@@ -1,7 +1,7 @@
 import type { FailurePattern } from './sample.js';
 import { splitBy } from './split.js';
 
-/** A single deviating response among many may be chance. */
+/** Deviating responses, normal responses and switches between them must each occur this often. A single one may be chance. */
 const MIN_OCCURRENCES = 2;
 
 /**
@@ -16,7 +16,10 @@ export function outcomesAlternate(deviates: readonly boolean[]): boolean {
 
 /** Detects a bad worker process behind a shared port: some new connections fail, but a connection that works keeps working. */
 export const byWorker: FailurePattern = (samples) => {
-  if (!outcomesAlternate(samples.filter((sample) => sample.isNewConnection).map(({ failed }) => failed))) return undefined;
-  const split = splitBy(samples, (sample) => sample.isNewConnection === true, 1);
+  const onNewConnections = samples.filter((sample) => sample.isNewConnection);
+  if (!outcomesAlternate(onNewConnections.map(({ failed }) => failed))) return undefined;
+  // `splitBy` measures how well one property separates the failures from the successes.
+  const testedProperties = 1;
+  const split = splitBy(samples, (sample) => sample.isNewConnection === true, testedProperties);
   return split && { ...split, pattern: 'by-worker', detail: 'on some new connections, while open ones kept working' };
 };

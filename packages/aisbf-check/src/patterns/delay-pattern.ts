@@ -5,25 +5,32 @@ import { slownessOf } from './slowness.js';
 
 /** A pattern of slow responses. */
 export interface Delay extends DetectedPattern {
+  /** The responses that show the delay. */
   readonly late: readonly Sample[];
   /** The latency of the fastest response, or for the pattern `pauses` that of the slowest. */
   readonly ms: number;
 }
 
+/** Detects that even the quickest responses are slow. `qualifier` says in the description which responses were examined. */
 function detectSlowness(pattern: Delay['pattern'], samples: readonly Sample[], others: readonly Span[], qualifier = ''): Delay | undefined {
   const slowness = slownessOf(samples, others);
   if (slowness === undefined) return undefined;
-  const { quickest: late, of, ms, othersMs } = slowness;
-  return { pattern, late, ms, detail: `the quickest of ${of} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms` };
+  const { quickest, of: responseCount, ms, othersMs } = slowness;
+  return {
+    pattern,
+    late: quickest,
+    ms,
+    detail: `the quickest of ${responseCount} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms`,
+  };
 }
 
 function detectPauses(samples: readonly Sample[], others: readonly Span[]): Delay | undefined {
-  const { late, moments, longestMs: ms, elsewhere, standsOut } = pausesOf(samples, others);
-  const detail = `late ${moments} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${elsewhere} times`;
+  const { late, moments: pauseCount, longestMs: ms, elsewhere: pausesElsewhere, standsOut } = pausesOf(samples, others);
+  const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${pausesElsewhere} times`;
   // Pauses need fast responses between them. Otherwise the component may simply be slow.
   const shortestLateMs = Math.min(...late.map(lengthOf));
-  const fastResponses = samples.filter((sample) => 2 * lengthOf(sample) < shortestLateMs).length;
-  return standsOut && fastResponses >= moments ? { pattern: 'pauses', late, ms, detail } : undefined;
+  const fastResponses = samples.filter((sample) => lengthOf(sample) < shortestLateMs / 2).length;
+  return standsOut && fastResponses >= pauseCount ? { pattern: 'pauses', late, ms, detail } : undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { type DetectedPattern, failuresIn } from './sample.js';
 import type { Series, Site } from './series.js';
 
-/** Completes "requests ..." for a component, or for the link between two. */
+/** Describes where requests went, such as "to aisbf-2 through the balancer". A site is one component, or a caller and its callee. */
 function describeSite([caller, callee]: Site): string {
   if (callee === undefined) return caller.kind === 'balancer' ? 'to the balancer' : `to ${caller.id}`;
   return caller.kind === 'balancer' ? `to ${callee.id} through the balancer` : `to ${caller.id} that need ${callee.id}`;

@@ -2,7 +2,7 @@ import { maxBy } from 'es-toolkit';
 import { binomial } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-// This file detects that exactly every n-th request fails, as behind a round-robin balancer with one bad upstream. It counts, and estimates nothing.
+// This file detects that exactly every n-th request fails, as behind a round-robin balancer with one bad upstream.
 
 /** The requests at the positions `first`, `first + every` and so on failed, and no others. Positions count from 1. */
 export interface Period {
@@ -17,7 +17,7 @@ const MAX_CHANCE = 0.001;
 /** Fewer repetitions are no pattern, whatever their chance. */
 const MIN_FAILURES = 3;
 
-/** Counts the positions `first`, `first + every` and so on among `total` positions. */
+/** Counts the indexes `first`, `first + every` and so on below `total`. Here `first` counts from 0. */
 const countPositions = (total: number, every: number, first: number): number => Math.ceil((total - first) / every);
 
 /** Counts the periods with a step of at least 2 that contain exactly `size` of `total` positions. */

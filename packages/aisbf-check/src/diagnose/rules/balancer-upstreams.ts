@@ -17,32 +17,49 @@ import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 import { againstBalancer } from './balancer-claim.js';
 
-const isServedBy = (testCase: JudgedCase, nodes: readonly string[]): boolean => nodes.includes(servedNode(testCase) ?? '');
+// This rule finds healthy nodes that the balancer cannot reach. It returns a claim, which is a proposed finding.
+// `view.cells` holds the run's test cases with their results, and `cell.entry` says whether a test case went through the balancer.
+
+const GATEWAY_STATUSES = ['502', '503', '504'];
+
+function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
+  const node = servedNode(testCase);
+  return node !== undefined && nodes.includes(node);
+}
 
 const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
 
 /** True if every HTTP error is a 502, 503 or 504, which a gateway returns when it gets no response. */
-const hasOnlyGatewayErrors = (responses: JudgedCase): boolean =>
-  Object.keys(map(responses, 'statuses')).every((status) => !/^\d+$/.test(status) || ['502', '503', '504'].includes(status));
+function hasOnlyGatewayErrors(responses: JudgedCase): boolean {
+  // Each key is an HTTP status, or the name of a network error.
+  const httpStatuses = Object.keys(map(responses, 'statuses')).filter((key) => /^\d+$/.test(key));
+  return httpStatuses.every((status) => GATEWAY_STATUSES.includes(status));
+}
 
 /** True if the node responds to direct probes, but every request that the balancer sends to it fails. */
 function isCutOff(view: RunView, node: string): boolean {
-  const share = balancerShare(view, node);
-  const direct = directCasesOn(view, node);
-  const healthy = direct.some((testCase) => isOfCheck(testCase, 'node-health') && passed(testCase));
-  return share.failed > 0 && share.failed === share.of && healthy && !direct.some((testCase) => failedWith(testCase, 'no-answer'));
+  const { failed: failedRequests, of: sentRequests } = balancerShare(view, node);
+  const directCases = directCasesOn(view, node);
+  const isHealthy = directCases.some((testCase) => isOfCheck(testCase, 'node-health') && passed(testCase));
+  const missedDirectProbe = directCases.some((testCase) => failedWith(testCase, 'no-answer'));
+  const failsThroughBalancer = failedRequests > 0 && failedRequests === sentRequests;
+  return failsThroughBalancer && isHealthy && !missedDirectProbe;
 }
 
 /**
  * Blames the link between the balancer and a node: a wrong upstream address, the network or a firewall. Several nodes share one finding,
  * because a single test case covers the requests to all of them.
  */
-function cannotReach(view: RunView): readonly Claim[] {
+function claimsForCutOffNodes(view: RunView): readonly Claim[] {
+  // This test case sends a series of read requests through the balancer, and counts the responses.
   const responses = responsesCase(view);
   if (responses === undefined || !failedWith(responses, 'balancer-failed') || !hasOnlyGatewayErrors(responses)) return [];
   const nodes = nodesOf(view);
   const lost = nodes.filter((node) => isCutOff(view, node));
-  if (lost.length === 0 || (lost.length === nodes.length && nodes.length > 1)) return [];
+  const affectsEveryNode = nodes.length > 1 && lost.length === nodes.length;
+  if (lost.length === 0 || affectsEveryNode) return [];
+  // The suggested command sends enough requests for a round-robin balancer to try every node twice.
+  const followUpRequests = 2 * nodes.length + 2;
   return [
     againstBalancer('balancer-upstreams', view, {
       finding: { id: 'balancer-cannot-reach-node' },
@@ -54,7 +71,7 @@ function cannotReach(view: RunView): readonly Claim[] {
         ),
         ...comparisonOf(responses),
       ],
-      next: probeBalancer(view, 2 * nodes.length + 2),
+      next: probeBalancer(view, followUpRequests),
       explains: [
         ...balancerReadsExplainedBy(view, lost),
         ...lost.flatMap((node) => throughBalancer(view, node, gotNoNodeResponse)),
@@ -68,4 +85,4 @@ function cannotReach(view: RunView): readonly Claim[] {
 }
 
 /** Proposes a finding for healthy nodes that the balancer cannot reach. */
-export const balancerUpstreams: Rule = { id: 'balancer-upstreams', propose: cannotReach };
+export const balancerUpstreams: Rule = { id: 'balancer-upstreams', propose: claimsForCutOffNodes };

@@ -22,6 +22,10 @@ import { balancerSuspect, everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule turns the failures of the `tls` check into claims (proposed findings). `testCase.cell` says what a test case examined: a node,
+// the balancer (`entry`), or another environment (named in `part`). A suspect has a kind (`factor`) and a name (`level`).
+
+/** Selects the wording of a finding by who presents the certificate. Undefined selects the default wording, for some of the nodes. */
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
 /** One kind of certificate problem, and how it becomes a finding. */
@@ -30,14 +34,14 @@ interface CertificateProblem {
   readonly code: ResultCode;
   /** Test cases for which this returns the same key have the same cause. */
   readonly sameCause: (testCase: JudgedCase) => string;
-  /** @param where the names of the affected targets: `place` is shortened for a title, and `places` lists all */
+  /** Builds the finding. `where.place` names the affected targets in short for a title, and `where.places` lists them all. */
   readonly finding: (variant: Variant, where: { readonly place: string; readonly places: string }, testCase: JudgedCase) => NamedFinding;
 }
 
 const fingerprint = (testCase: JudgedCase): string => text(testCase, 'fingerprint') ?? testCase.id;
-const expiryDate = (testCase: JudgedCase): string => (text(testCase, 'validTo') ?? '').slice(0, 10);
+const expiryDate = (testCase: JudgedCase): string => (text(testCase, 'validTo') ?? '').slice(0, 'YYYY-MM-DD'.length);
 
-const kinds: readonly CertificateProblem[] = [
+const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   {
     code: 'certificate-expired',
     sameCause: fingerprint,
@@ -57,9 +61,12 @@ const kinds: readonly CertificateProblem[] = [
     sameCause: (testCase) => JSON.stringify([text(testCase, 'problem'), text(testCase, 'issuer')]),
     finding(variant, { place }, testCase): NamedFinding {
       const problem = text(testCase, 'problem') ?? '';
-      // An error code points to the issuer. A sentence from OpenSSL describes a defect of the certificate, which tls.ca cannot fix.
-      if (problem.includes(' '))
-        return { id: 'certificate-untrusted', variant: variant === undefined ? 'defect' : `${variant}-defect`, values: { place, problem } };
+      // An error code points to the issuer. A sentence from OpenSSL describes a defect of the certificate, which the setting `tls.ca` cannot fix.
+      const isSentence = problem.includes(' ');
+      if (isSentence) {
+        const defectVariant = variant === undefined ? 'defect' : (`${variant}-defect` as const);
+        return { id: 'certificate-untrusted', variant: defectVariant, values: { place, problem } };
+      }
       const refinement = problem === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' ? 'no-issuer' : undefined;
       return { id: 'certificate-untrusted', variant, refinement, values: { place, issuer: text(testCase, 'issuer') ?? '' } };
     },
@@ -86,7 +93,7 @@ function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
 }
 
 /** True if the test case compares what a node offers in the TLS handshake, and not its certificate. */
-const isOffer = (testCase: TestCase): boolean => testCase.node !== undefined && testCase.part !== undefined;
+const comparesHandshakes = (testCase: TestCase): boolean => testCase.node !== undefined && testCase.part !== undefined;
 
 const failedToConnect = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
@@ -94,20 +101,28 @@ const failedToConnect = (testCase: JudgedCase): boolean =>
 /** Returns the other test cases that fail or are blocked because clients reject these certificates. */
 function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const nodes = cases.flatMap(({ cell }) => cell.node ?? []);
-  const ofBalancer = cases.some(({ cell }) => cell.entry === 'balancer');
-  const environments = cases.flatMap(({ cell }) => (cell.node === undefined && cell.entry === undefined ? (cell.part ?? []) : []));
+  const includesBalancer = cases.some(({ cell }) => cell.entry === 'balancer');
+  const environmentCases = cases.filter(({ cell }) => cell.node === undefined && cell.entry === undefined);
+  const environments = environmentCases.flatMap(({ cell }) => cell.part ?? []);
+  const failsAtBalancer = (testCase: JudgedCase): boolean =>
+    testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase));
   return [
     ...nodes.flatMap((node) => [
       ...failingOn(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
       ...throughBalancer(view, node, failedToConnect),
     ]),
+    // Reads through the balancer, and reads of cache entries that these nodes should have written, fail too.
     ...(nodes.length === 0 ? [] : [...balancerReadsExplainedBy(view, nodes), ...readsFrom(view, nodes)]),
-    ...view.cells.filter(
-      (testCase) =>
-        !isOfCheck(testCase, 'tls') && ofBalancer && testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase)),
-    ),
+    ...(includesBalancer ? view.cells.filter((testCase) => !isOfCheck(testCase, 'tls') && failsAtBalancer(testCase)) : []),
     ...casesOf(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
   ];
+}
+
+function describeCertificate(testCase: JudgedCase): string {
+  const certificate = `${text(testCase, 'subject')}, issued by ${text(testCase, 'issuer')}, valid until ${expiryDate(testCase)}`;
+  const problem = text(testCase, 'problem');
+  const problemNote = problem === undefined ? '' : ` (${problem})`;
+  return `${suspectOf(testCase).level} presents ${certificate}${problemNote}`;
 }
 
 function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly JudgedCase[], suspects: readonly Suspect[]): readonly Claim[] {
@@ -118,10 +133,7 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
     makeClaim('certificates', {
       finding: kind.finding(variantFor(view, cases), { place: briefly(names), places: names.join(', ') }, first),
       suspects,
-      facts: cases.map(
-        (testCase) =>
-          `${suspectOf(testCase).level} presents ${text(testCase, 'subject')}, issued by ${text(testCase, 'issuer')}, valid until ${expiryDate(testCase)}${text(testCase, 'problem') === undefined ? '' : ` (${text(testCase, 'problem')})`}`,
-      ),
+      facts: cases.map(describeCertificate),
       next: showCertificate(view, first.cell),
       explains: [...cases, ...(kind.code === 'certificate-expires-soon' ? [] : effectsOfRejection(view, cases))],
     }),
@@ -130,12 +142,13 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
 
 /** The same certificate on several nodes makes one claim. If every HTTPS address presents it, the suspect is the whole cluster. */
 function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[] {
-  const certificateCases = casesOf(view, 'tls').filter(({ cell }) => !isOffer(cell));
+  const certificateCases = casesOf(view, 'tls').filter(({ cell }) => !comparesHandshakes(cell));
   const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code));
   const causes = unique(failures.map(kind.sameCause));
   return causes.flatMap((cause) => {
     const cases = failures.filter((testCase) => kind.sameCause(testCase) === cause);
     if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [everything]);
+    // Nodes, the balancer and other environments get separate claims.
     const factors = unique(cases.map((testCase) => suspectOf(testCase).factor));
     return factors.flatMap((factor) => {
       const casesOfFactor = cases.filter((testCase) => suspectOf(testCase).factor === factor);
@@ -147,5 +160,5 @@ function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[]
 /** Proposes findings for certificates that clients reject, or that expire soon. */
 export const certificates: Rule = {
   id: 'certificates',
-  propose: (view) => kinds.flatMap((kind) => claimsOfKind(view, kind)),
+  propose: (view) => CERTIFICATE_PROBLEMS.flatMap((kind) => claimsOfKind(view, kind)),
 };

@@ -15,34 +15,47 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule finds rate limits and bans that hit this tool as a client. It returns claims, which are proposed findings.
+// `view.seen` holds the recorded requests by key, and `view.cells` the test cases. An exchange is a request with its response (`http`) and
+// the interpretation of that response (`reading`).
+
 const BALANCER = 'balancer';
-/** Fewer rejections of one node alone may come from a limit that the others were just below. */
+/** A node is reported only from this many rejections on. With fewer, the other nodes may just have stayed below the same limit. */
 const MIN_REJECTIONS = 5;
 
+/** Returns how often the request was rate-limited and sent again after a wait. */
 const timesSlowed = (view: RunView, { request }: Responded): number => view.seen.get(request.key)?.admission?.limited?.times ?? 0;
+
+/** True for a rate-limit response. The identity that tests the rate limit provokes such responses on purpose, so it does not count. */
 const isLimit = ({ http, request }: Responded): boolean =>
   clientRateLimitIn(http)?.isCertain === true && request.bearer.kind !== 'rate-limit';
-const metLimit = (view: RunView) => (one: Responded) => isLimit(one) || timesSlowed(view, one) > 0;
+
+const wasRateLimited = (view: RunView, exchange: Responded): boolean => isLimit(exchange) || timesSlowed(view, exchange) > 0;
 
 /** Returns the rate-limit rejections at a target, if the limit first allowed a burst that is large enough for an application. */
 function limitedAt(view: RunView, target: string): readonly Responded[] {
-  const all = exchangesWith(view, target);
-  return all.findIndex(metLimit(view)) < MIN_BURST ? [] : all.filter(isLimit);
+  const exchanges = exchangesWith(view, target);
+  const firstLimitedIndex = exchanges.findIndex((exchange) => wasRateLimited(view, exchange));
+  return firstLimitedIndex >= MIN_BURST ? exchanges.filter(isLimit) : [];
 }
 
-const nameOf = ({ request: { method, path } }: Responded): string => `${method} ${pathRoot(path)}`;
+const endpointOf = ({ request: { method, path } }: Responded): string => `${method} ${pathRoot(path)}`;
 
 /** Returns the 403 responses of a ban: from some moment on, a gateway rejects even the requests that it let through before. */
 function bannedAt(view: RunView, target: string): readonly Responded[] {
   const [refused, served] = partition(exchangesWith(view, target), ({ http, reading }) => http.status === 403 && reading.isFromGateway);
-  const lastMs = served.at(-1)?.fromMs ?? 0;
-  const names = new Set(served.map(nameOf));
-  const servedBefore = refused.filter((one) => names.has(nameOf(one)));
-  const isBan = served.length >= MIN_BURST && servedBefore.length > 1 && servedBefore.every(({ toMs }) => toMs >= lastMs);
-  return isBan ? refused.filter(({ toMs }) => toMs >= lastMs) : [];
+  const lastServedMs = served.at(-1)?.fromMs ?? 0;
+  const isAfterLastServed = ({ toMs }: Responded): boolean => toMs >= lastServedMs;
+  const servedEndpoints = new Set(served.map(endpointOf));
+  const refusedAtServedEndpoints = refused.filter((exchange) => servedEndpoints.has(endpointOf(exchange)));
+  const isBan = served.length >= MIN_BURST && refusedAtServedEndpoints.length > 1 && refusedAtServedEndpoints.every(isAfterLastServed);
+  return isBan ? refused.filter(isAfterLastServed) : [];
 }
 
-/** The balancer passes the nodes' refusals on, and an earlier run may have used up the quota there before this one began. */
+/**
+ * Returns the nodes' rate-limit responses that the balancer passed on. No initial burst is required here, because an earlier run may have
+ * used up the quota of the balancer's address.
+ */
 function passedOnByBalancer(view: RunView): readonly Responded[] {
   const allServedAtFirst = nodesOf(view).every((node) => limitedAt(view, node).length > 0);
   return allServedAtFirst
@@ -50,30 +63,32 @@ function passedOnByBalancer(view: RunView): readonly Responded[] {
     : [];
 }
 
-function refusalClaims(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
+/** Returns one claim for all bans and rate limits. The limits of nodes count only if every node has one. */
+function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[] {
   const targets = [BALANCER, ...nodesOf(view)];
-  const limited = isOnEveryNode
+  const limited = everyNodeLimits
     ? union(
-        targets.flatMap((place) => limitedAt(view, place)),
+        targets.flatMap((target) => limitedAt(view, target)),
         passedOnByBalancer(view),
       )
     : limitedAt(view, BALANCER).filter(({ reading, http }) => reading.isFromGateway && http.servedBy === undefined);
-  const refused = [...limited, ...targets.flatMap((place) => bannedAt(view, place))];
+  const refused = [...limited, ...targets.flatMap((target) => bannedAt(view, target))];
   if (refused.length === 0) return [];
-  // Pages of the dashboard do not show their author, so the same body decides.
+  // A dashboard page does not show which component sent it. It counts as a refusal if it has the status and body of one.
   const bodies = new Set(refused.map(({ http }) => `${http.status} ${http.body}`));
   const pages = httpExchanges(view.seen.all()).filter(
     ({ reading, http }) => reading.author === 'unknown' && bodies.has(`${http?.status} ${http?.body}`),
   );
   const keys = new Set([...refused, ...pages].map(({ request }) => request.key));
-  const isOtherTrouble = (key: string): boolean => {
+  const failedForOtherReason = (key: string): boolean => {
+    if (keys.has(key)) return false;
     const observation = view.seen.get(key);
-    return !keys.has(key) && (observation?.outcome.kind === 'unanswered' || (httpResponseOf(observation)?.status ?? 0) >= 500);
+    return observation?.outcome.kind === 'unanswered' || (httpResponseOf(observation)?.status ?? 0) >= 500;
   };
-  const explains = view.cells.filter(
-    (testCase) =>
-      didNotPass(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)) && !testCase.verdict.evidence.some(isOtherTrouble),
-  );
+  const explains = view.cells.filter(didNotPass).filter(({ verdict }) => {
+    const requestKeys = verdict.evidence;
+    return requestKeys.some((key) => keys.has(key)) && !requestKeys.some(failedForOtherReason);
+  });
   const hitsRoutes = explains.some((testCase) => isOfCheck(testCase, 'route-matrix'));
   // A limit that keeps declared routes from being tested has findings of its own.
   if (hitsRoutes && limited.length > 0) return [];
@@ -85,19 +100,22 @@ function refusalClaims(view: RunView, isOnEveryNode: boolean): readonly Claim[] 
         `responses: ${inTheirWords(refused)}`,
         `${unique(refused.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
+      // `withoutPeers` adds the comparisons that had no other node left to compare with.
       explains: [...explains, ...withoutPeers(view)],
     }),
   ];
 }
 
 /** Warns if exactly one node made the run slow down, and then served every request. */
-function slowingNode(view: RunView, [node, another]: readonly string[]): readonly Claim[] {
-  if (node === undefined || another !== undefined || nodesOf(view).length < 2) return [];
-  const times = sumBy(exchangesWith(view, node), (one) => timesSlowed(view, one));
+function slowingNode(view: RunView, limitingNodes: readonly string[]): readonly Claim[] {
+  const [node] = limitingNodes;
+  if (node === undefined || limitingNodes.length > 1 || nodesOf(view).length < 2) return [];
+  const times = sumBy(exchangesWith(view, node), (exchange) => timesSlowed(view, exchange));
   if (times < MIN_REJECTIONS || directCasesOn(view, node).some(isClientRateLimited)) return [];
   const facts = [`${node} rejected ${plural(times, 'request')} as too many, and served them at a slower pace; other nodes rejected none`];
   const finding = { id: 'node-rate-limits', variant: 'slows' } as const;
   const claim = makeClaim('client-refused', { finding, suspects: [nodeSuspect(node)], facts, explains: [] });
+  // `standsAlone` reports the finding although no test case failed.
   return [{ ...claim, finding: { ...claim.finding, pattern: 'by-rate' }, standsAlone: true }];
 }
 
@@ -105,7 +123,7 @@ function slowingNode(view: RunView, [node, another]: readonly string[]): readonl
 export const clientRefused: Rule = {
   id: 'client-refused',
   propose(view) {
-    const limiting = nodesOf(view).filter((node) => exchangesWith(view, node).some(metLimit(view)));
+    const limiting = nodesOf(view).filter((node) => exchangesWith(view, node).some((exchange) => wasRateLimited(view, exchange)));
     return [...refusalClaims(view, limiting.length === nodesOf(view).length), ...slowingNode(view, limiting)];
   },
 };

@@ -9,21 +9,27 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
+// A gap is a set of configuration items (such as providers or rotations) that declared routes need and that some nodes lack.
+// This file builds the claim (the proposed finding) for a gap. `testCase.cell` holds the node, check and route of a test case.
+
 /**
- * Returns the comparisons that fail because of a gap, which is a set of configuration items that declared routes need and some nodes lack.
- * These are the comparisons of the lacking nodes, those without a majority, and those where a node is outvoted only for having more items.
+ * Selects the failed comparisons between nodes that the gap explains. Besides the comparisons of the nodes that lack the items, these are
+ * comparisons without a majority, and comparisons in which a node differs from the majority only by having more items.
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   return differences.filter((testCase) => {
-    const { node = '', check, part } = testCase.cell;
+    const { node = '', check, part: comparedListing } = testCase.cell;
     if (gap.lacking.includes(node)) return true;
     if (!gap.having.includes(node)) return false;
     if (failedWith(testCase, 'differs-no-majority')) return true;
-    if (!texts(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other))) return false;
-    // A comparison that the user declared may be about something else.
-    if (check === 'consistency' && !gap.items.some(({ id }) => texts(testCase, 'diff').some((line) => line.includes(id)))) return false;
-    // Whoever fills an empty autoselect often changes its fallback too.
-    return flag(testCase, 'hasOnlyMore') || (part === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty));
+    const isMajorityLacking = texts(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other));
+    if (!isMajorityLacking) return false;
+    // A `consistency` comparison is declared by the user, and may be about something else.
+    const diffMentions = (id: string): boolean => texts(testCase, 'diff').some((line) => line.includes(id));
+    if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
+    // An operator who adds members to an empty autoselect (a route that picks a model) often changes its fallback too.
+    const isFilledAutoselect = comparedListing === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
+    return flag(testCase, 'hasOnlyMore') || isFilledAutoselect;
   });
 }
 
@@ -33,7 +39,7 @@ const namesOf = (items: ConfigGap['items']): readonly string[] =>
 function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedFinding {
   const id = 'node-config-differs';
   const [item = ''] = namesOf(items);
-  // A node that showed no listing may have the item too, so "only" would say too much.
+  // A node that returned no listing may have the item too. The title must then not say that only the known owners have it.
   const isEveryNodeKnown = having.length + lacking.length === nodesOf(view).length;
   if (having.length > lacking.length || !isEveryNodeKnown) return { id, variant: 'lacks-item', values: { item, owners: briefly(having) } };
   return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: briefly(having) } };
@@ -43,7 +49,9 @@ function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedF
 function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const node = servedNode(testCase);
-    if (!routes.includes(testCase.cell.route ?? '') || (node !== undefined && !lacking.includes(node))) return false;
+    const needsItems = routes.includes(testCase.cell.route ?? '');
+    const ranOnOtherNode = node !== undefined && !lacking.includes(node);
+    if (!needsItems || ranOnOtherNode) return false;
     return isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'));
   });
 }
@@ -56,14 +64,14 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
  */
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
   const { items, having, lacking, routes } = gap;
-  const parts = unique(differences.flatMap(({ cell }) => cell.part ?? []));
+  const differingListings = unique(differences.flatMap(({ cell }) => cell.part ?? []));
   return makeClaim('inventory', {
     finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),
     facts: [
       `missing on ${inFull(lacking)}: ${inFull(namesOf(items))}`,
       `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${inFull(routes)}; present on ${briefly(having)}`,
-      ...(parts.length > 0 ? [`the nodes differ in: ${parts.join(', ')}`] : []),
+      ...(differingListings.length > 0 ? [`the nodes differ in: ${differingListings.join(', ')}`] : []),
     ],
     explains: [...differences, ...chatsOf(view, gap), ...effects],
   });

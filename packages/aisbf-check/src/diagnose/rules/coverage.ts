@@ -13,12 +13,14 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
   // A cluster without authentication has no user to declare; its report lists the database as not tested.
   if (isNarrowed(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
+  // The suspect (stored as `culprits`) is the setting `identities` of the cluster file.
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];
   return [
     {
       ...describeFinding({ id: 'coverage-too-small', values: { example: DECLARATIONS.user.example } }, suspects),
       culprits: suspects,
       evidence: {
+        // No test case failed, so there is nothing to count, with the suspect (`inside`) or without it (`outside`).
         inside: { failed: 0, of: 0 },
         outside: { failed: 0, of: 0 },
         facts: [
@@ -28,6 +30,7 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
       },
       next: 'aisbf-check init --force',
       checks: [],
+      // The cause is certain, so there are no alternative suspects (`rivals`).
       attribution: 'attributed',
       rivals: [],
       waived: null,

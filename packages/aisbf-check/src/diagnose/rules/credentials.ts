@@ -27,6 +27,11 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { exchangedTokens } from './exchanged-tokens.js';
 
+// This rule returns claims (proposed findings) for identities whose token every node rejects. An identity is a token in the cluster file,
+// declared as either a user's token or a global one. `view.cells` holds the test cases, and `testCase.cell` their node and identity.
+// `acceptedCases` returns the test cases that ask whether a node accepts an identity, whether they passed or not.
+
+/** A mistake in a declared identity, with the reasons for rejection that reveal it. */
 interface CredentialMistake {
   readonly id: 'token-lacks-scope' | 'username-differs' | 'wrong-route-prefix' | 'token-unknown-everywhere';
   readonly refusals: readonly Refusal[];
@@ -40,27 +45,35 @@ const MISTAKES: readonly CredentialMistake[] = [
 ];
 
 /** What the run has shown about identities and nodes. */
-interface Known {
+interface AuthFacts {
   /** The identities that some node accepts. */
   readonly accepted: ReadonlySet<string>;
   /** The nodes whose responses show whether a token is valid. */
   readonly authenticatingNodes: ReadonlySet<string>;
+  /** The nodes that read another database than the declared one. */
   readonly onOtherDatabase: ReadonlySet<string>;
 }
 
-const identityUsedBy = (view: RunView, testCase: JudgedCase): string | undefined =>
-  testCase.cell.identity ??
-  (isOfCheck(testCase, 'consistency') ? view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part)?.as : undefined);
+/** A `consistency` test case names no identity itself. Its entry in the cluster file, whose id is in `part`, names one under `as`. */
+function identityUsedBy(view: RunView, testCase: JudgedCase): string | undefined {
+  const { identity, part } = testCase.cell;
+  if (identity !== undefined) return identity;
+  if (!isOfCheck(testCase, 'consistency')) return undefined;
+  return view.ctx.cluster.consistency.find(({ id }) => id === part)?.as;
+}
+
+/** Returns the real kind of a token, if the nodes rejected it for being of the other kind. */
+function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | undefined {
+  if (cases.some((testCase) => refusedAs(testCase, 'global-token-on-user-path'))) return 'global';
+  if (cases.some((testCase) => refusedAs(testCase, 'user-token-on-global-path'))) return 'user';
+  return undefined;
+}
 
 /** Returns the blocked test cases, unless another accepted identity of the same kind could have replaced this one. */
-function blockedWithoutIdentity(view: RunView, known: Known, id: string): readonly JudgedCase[] {
+function blockedWithoutIdentity(view: RunView, known: AuthFacts, id: string): readonly JudgedCase[] {
   const refused = acceptedCases(view).filter((testCase) => testCase.cell.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
-  const trueKind = refused.some((testCase) => refusedAs(testCase, 'global-token-on-user-path'))
-    ? 'global'
-    : refused.some((testCase) => refusedAs(testCase, 'user-token-on-global-path'))
-      ? 'user'
-      : declaredKind;
+  const trueKind = kindShownByRefusals(refused) ?? declaredKind;
   const others = view.ctx.cluster.identities.filter(
     (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && known.accepted.has(other.id),
   );
@@ -68,7 +81,8 @@ function blockedWithoutIdentity(view: RunView, known: Known, id: string): readon
   return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlocked);
 }
 
-function explainedCases(view: RunView, known: Known, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
+/** Returns the test cases that failed or had no result because the nodes reject this identity. */
+function explainedCases(view: RunView, known: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
   const casesOfIdentity = view.cells.filter((testCase) => identityUsedBy(view, testCase) === id);
   // A token that is declared as the wrong kind is rejected, or accepted, on other paths than its declaration predicts.
   const refusedHere = casesOfIdentity.filter(
@@ -77,14 +91,23 @@ function explainedCases(view: RunView, known: Known, id: string, refusals: reado
       failedWith(testCase, 'row-differs') ||
       (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
   );
-  const chats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused');
-  const probes = view.cells.filter(
-    (testCase) =>
-      testCase.cell.identity === undefined &&
-      refusedAs(testCase, ...refusals.filter((one) => one !== 'unknown-token' || !isUser(view, id))),
+  const refusedChats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused');
+  // For a user, an unknown token in a test case without an identity is not attributed to that user.
+  const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
+  const refusedWithoutIdentity = view.cells.filter(
+    (testCase) => testCase.cell.identity === undefined && refusedAs(testCase, ...attributableRefusals),
   );
-  return [...refusedHere, ...casesOfIdentity.filter(isBlocked), ...chats, ...probes, ...blockedWithoutIdentity(view, known, id)];
+  return [
+    ...refusedHere,
+    ...casesOfIdentity.filter(isBlocked),
+    ...refusedChats,
+    ...refusedWithoutIdentity,
+    ...blockedWithoutIdentity(view, known, id),
+  ];
 }
+
+/** Marks a claim as uncertain: a fault of the whole cluster would produce the same failures. */
+const MAY_BE_CLUSTER_WIDE = { attribution: 'aliased', rivals: [[everything]] } as const;
 
 function findingFor(view: RunView, identity: string, { id }: CredentialMistake): NamedFinding {
   if (id === 'token-lacks-scope') return { id };
@@ -96,41 +119,42 @@ function findingFor(view: RunView, identity: string, { id }: CredentialMistake):
 
 function claimFor(
   view: RunView,
-  known: Known,
+  known: AuthFacts,
   id: string,
-  pattern: CredentialMistake,
+  mistake: CredentialMistake,
   cases: readonly JudgedCase[],
-  withoutPeers: boolean,
+  { mayBeClusterWide }: { readonly mayBeClusterWide: boolean },
 ): Claim {
   const [node = ''] = nodesOf(view);
   const refusals = unique(cases.flatMap((testCase) => text(testCase, 'refusal') ?? []));
   return makeClaim('credentials', {
-    finding: findingFor(view, id, pattern),
+    finding: findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
       `${plural(cases.length, 'node')} of ${nodesOf(view).length} reject ${id} as it is declared (${refusals.join(', ')}); none accepts it`,
       ...ownerFacts(view, id),
     ],
     next: probeIdentity(view, node, id),
-    explains: explainedCases(view, known, id, pattern.refusals),
-    ...(withoutPeers ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
+    explains: explainedCases(view, known, id, mistake.refusals),
+    ...(mayBeClusterWide ? MAY_BE_CLUSTER_WIDE : {}),
   });
 }
 
-function claimsForIdentity(view: RunView, known: Known, id: string, pattern: CredentialMistake): readonly Claim[] {
+function claimsForIdentity(view: RunView, known: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
   const cases = acceptedCases(view).filter(({ cell }) => cell.identity === id && known.authenticatingNodes.has(cell.node ?? ''));
-  const refused = cases.filter((testCase) => refusedAs(testCase, ...pattern.refusals));
+  const refused = cases.filter((testCase) => refusedAs(testCase, ...mistake.refusals));
   if (refused.length === 0 || cases.some(passed)) return [];
-  if (pattern.id !== 'token-unknown-everywhere') return [claimFor(view, known, id, pattern, refused, false)];
+  if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, known, id, mistake, refused, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
-  const meant = isUser(view, id) ? refused.filter((testCase) => !known.onOtherDatabase.has(testCase.cell.node ?? '')) : refused;
-  const others = cases.filter((testCase) => !refused.includes(testCase) && failed(testCase));
-  if (meant.length === 0 || others.length > 0) return [];
+  const relevantRefusals = isUser(view, id) ? refused.filter((testCase) => !known.onOtherDatabase.has(testCase.cell.node ?? '')) : refused;
+  const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && failed(testCase));
+  if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
   const isPeerAccepted = peers.some((other) => known.accepted.has(other.id));
+  // If all of several users are rejected, no single token is to blame.
   if (isUser(view, id) && peers.length > 0 && !isPeerAccepted) return [];
-  return [claimFor(view, known, id, pattern, meant, !isPeerAccepted)];
+  return [claimFor(view, known, id, mistake, relevantRefusals, { mayBeClusterWide: !isPeerAccepted })];
 }
 
 /** True if a node rejected a user's token as unknown outside the users' paths. That rules out a proxy which changes only those paths. */
@@ -141,11 +165,11 @@ const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
     .some(({ reading }) => reading.refusal === 'unknown-token');
 
 /** Makes one claim for all users if the nodes read the declared database, but reject the token of every user as unknown. */
-function everyUser(view: RunView, known: Known): readonly Claim[] {
+function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
   const cases = acceptedCases(view).filter(({ cell }) => isUser(view, cell.identity) && known.authenticatingNodes.has(cell.node ?? ''));
   const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
-  const isRead = casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase));
-  if (users.length < 2 || !isRead || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
+  const readsDeclaredDatabase = casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase));
+  if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'every-user' },
@@ -155,23 +179,24 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
         ...users.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => refusedAs(testCase, 'unknown-token') && text(testCase, 'kind') === 'user'),
       ],
-      ...(rejectsUsersOnOtherPaths(view) ? {} : { attribution: 'aliased' as const, rivals: [[everything]] }),
+      ...(rejectsUsersOnOtherPaths(view) ? {} : MAY_BE_CLUSTER_WIDE),
     }),
   ];
 }
 
 /** Makes one claim if the nodes reject all of several global tokens as unknown, because one list holds them all. */
-function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
+function claimsForAllGlobalTokens(view: RunView, known: AuthFacts): readonly Claim[] {
   const cases = acceptedCases(view).filter(
     (testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''),
   );
   const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
-  const [[first, second], [node = '']] = [identities, nodesOf(view)];
+  const [first, second] = identities;
+  const [node = ''] = nodesOf(view);
   if (first === undefined || second === undefined || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'global' },
-      suspects: identities.map((level) => ({ factor: 'identity', level })),
+      suspects: identities.map((id) => ({ factor: 'identity', level: id })),
       facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
       next: probeIdentity(view, node, first),
       explains: identities.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
@@ -183,14 +208,14 @@ function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
 export const credentials: Rule = {
   id: 'credentials',
   propose(view) {
-    const known: Known = {
+    const known: AuthFacts = {
       accepted: acceptedIdentities(view),
       authenticatingNodes: new Set(nodesWithAuthSignal(view)),
       onOtherDatabase: nodesOnOtherDatabase(view),
     };
     const claims = view.ctx.cluster.identities.flatMap(({ id }) =>
-      MISTAKES.flatMap((pattern) => claimsForIdentity(view, known, id, pattern)),
+      MISTAKES.flatMap((mistake) => claimsForIdentity(view, known, id, mistake)),
     );
-    return [...claims, ...everyUser(view, known), ...everyGlobalToken(view, known), ...exchangedTokens(view, claims)];
+    return [...claims, ...claimsForAllUsers(view, known), ...claimsForAllGlobalTokens(view, known), ...exchangedTokens(view, claims)];
   },
 };

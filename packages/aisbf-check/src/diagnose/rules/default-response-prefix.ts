@@ -5,13 +5,16 @@ import { inFull } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
+// Nodes cache responses in Redis under a key prefix. Two environments that keep the default prefix in one Redis share their responses.
+// A neighbour is another environment that the cluster file declares. `cell.part` says which step of a check a test case is.
+
 /** True if chats have shown that no node stores its responses under the declared prefix. */
 function areResponsesElsewhere(view: RunView): boolean {
   const writes = casesOf(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
   return !writes.some(passed) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
 }
 
-/** True if a chat through the neighbour has shown whether it writes under our prefix. If it does, that is an error with its own finding. */
+/** True if a chat sent to the neighbour has settled whether the neighbour writes under our prefix. Such writes have their own finding. */
 const isProbed = (view: RunView, neighbour: string): boolean =>
   casesOf(view, 'prefix-isolation').some(
     (testCase) =>
@@ -23,6 +26,7 @@ const isProbed = (view: RunView, neighbour: string): boolean =>
 export const defaultResponsePrefix: Rule = {
   id: 'default-response-prefix',
   propose(view) {
+    // This test case scans Redis for the keys of other environments.
     const sweep = casesOf(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
     if (sweep === undefined || areResponsesElsewhere(view)) return [];
     const neighbours = texts(sweep, 'possibleSharers').filter((name) => !isProbed(view, name));
@@ -45,6 +49,7 @@ export const defaultResponsePrefix: Rule = {
       next: scanKeys(view, `${prefix}*`),
       explains: [],
     });
+    // `standsAlone` reports the proposed finding (the claim) although no test case failed.
     return [{ ...claim, standsAlone: true }];
   },
 };

@@ -7,40 +7,46 @@ import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from 
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// A rotation spreads chats over member providers. An autoselect picks one of its members, which may be rotations. This rule returns
+// a claim (a proposed finding) for each one without members. `view.cells` holds the test cases, and `testCase.cell.route` their route.
+
+/** @param routes the declared routes that call the rotation or autoselect `item` */
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
   const emptyOn = nodeListings(view).filter((listings) => stateOn(listings, item) === 'empty');
   // If some node has members, the nodes differ, and the inventory rule names those that lack them.
   if (emptyOn.length === 0 || nodeListings(view).some((listings) => stateOn(listings, item) === 'usable')) return [];
-  if (directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && passed(chat))) return [];
+  const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && passed(chat));
+  if (hasCompletedChat) return [];
   const rotations = item.kind === 'autoselect' ? (emptyOn[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
   const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${inFull(rotations)})`;
+  // If an autoselect has only empty rotations, the operator must fill one of those.
   const toFill: ConfigItem = rotations[0] === undefined ? item : { kind: 'rotation', id: rotations[0] };
   const claim = makeClaim('empty-routes', {
     finding: {
       id: 'route-empty',
       values: { item: itemName(toFill), file: toFill.kind === 'rotation' ? 'rotations.json' : 'autoselect.json' },
     },
-    suspects: routes.map((level) => ({ factor: 'route', level })),
+    suspects: routes.map((route) => ({ factor: 'route', level: route })),
     facts: [`the ${itemName(item)} ${contents} on ${plural(emptyOn.length, 'node')}, so it cannot serve a chat`],
     explains: view.cells.filter(
       (testCase) =>
         routes.includes(testCase.cell.route ?? '') && (isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'))),
     ),
   });
+  // `standsAlone` reports the finding even if no test case failed.
   return [{ ...claim, standsAlone: true }];
 }
 
 /** Proposes findings for declared rotations and autoselects that have no member on any node. The nodes' listings show this without a chat. */
 export const emptyRoutes: Rule = {
   id: 'empty-routes',
-  propose: (view) =>
-    Object.values(groupBy(declaredItems(view), ({ item }) => itemName(item))).flatMap((callers) =>
-      callers[0] === undefined
-        ? []
-        : claimIfEmpty(
-            view,
-            callers[0].item,
-            callers.map(({ route }) => route),
-          ),
-    ),
+  propose(view) {
+    const usesByItem = groupBy(declaredItems(view), ({ item }) => itemName(item));
+    return Object.values(usesByItem).flatMap((uses) => {
+      const [firstUse] = uses;
+      if (firstUse === undefined) return [];
+      const routes = uses.map(({ route }) => route);
+      return claimIfEmpty(view, firstUse.item, routes);
+    });
+  },
 };

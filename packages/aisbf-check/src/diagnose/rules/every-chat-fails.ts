@@ -9,6 +9,9 @@ import { everything } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule returns one claim (a proposed finding) if chats fail on every node and over several providers.
+// `view.cells` holds the test cases. Each has its node and route in `cell`, and its result in `verdict`.
+
 const FAILURE_CODES = [
   'internal-error',
   'upstream-failed',
@@ -25,7 +28,7 @@ const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || isSlow(t
 
 const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isLate(testCase);
 
-/** Chooses the variant of the finding, and so its first check, by what all failures have in common. */
+/** Chooses the wording of the finding and its advice by what all failures have in common. */
 function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
   if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
   if (failures.every(isLate)) return 'hangs';
@@ -33,33 +36,38 @@ function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-err
   return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
 }
 
-/** Names the providers as an alternative cause, because all may have failed at once. Internal errors of the nodes rule that out. */
-const alternatives = (variant: ReturnType<typeof variantFor>, providers: readonly string[]): Pick<ClaimParts, 'attribution' | 'rivals'> =>
-  variant === 'server-error' ? {} : { attribution: 'aliased', rivals: [providers.map((level) => ({ factor: 'provider', level }))] };
+/** Names the providers as alternative suspects (`rivals`), because all may have failed at once. Internal errors of nodes rule that out. */
+function alternatives(variant: ReturnType<typeof variantFor>, providers: readonly string[]): Pick<ClaimParts, 'attribution' | 'rivals'> {
+  if (variant === 'server-error') return {};
+  return { attribution: 'aliased', rivals: [providers.map((provider) => ({ factor: 'provider', level: provider }))] };
+}
 
-const codesOf = (cases: readonly JudgedCase[]): string =>
+const formatCodeCounts = (cases: readonly JudgedCase[]): string =>
   unique(cases.map(({ verdict }) => verdict.code))
     .map((code) => `${cases.filter(({ verdict }) => verdict.code === code).length} x ${code}`)
     .join(', ');
 
 function propose(view: RunView): readonly Claim[] {
-  const sick = brokenNodes(view);
-  const nodes = nodesOf(view).filter((node) => !sick.has(node));
+  const faultyNodes = brokenNodes(view);
+  const nodes = nodesOf(view).filter((node) => !faultyNodes.has(node));
   const chats = directChats(view).filter(({ cell }) => nodes.includes(cell.node ?? ''));
   const failures = chats.filter(isBroken);
-  const providers = unique(failures.flatMap((testCase) => (providersOf(testCase).length === 1 ? providersOf(testCase) : [])));
-  const everywhere = nodes.length > 0 && nodes.every((node) => failures.some(({ cell }) => cell.node === node));
-  // A store that this run cannot reach either already explains the failures.
-  const isStoreUnreachable = view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'));
-  // If all chats complete but are late, the finding about slow nodes (variant `every-node`) covers them.
-  if (!everywhere || providers.length < 2 || chats.some(passed) || failures.every(isSlow) || isStoreUnreachable) return [];
+  const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
+  const providers = unique(failuresWithOneProvider.flatMap(providersOf));
+  const failsOnEveryNode = nodes.length > 0 && nodes.every((node) => failures.some(({ cell }) => cell.node === node));
+  if (!failsOnEveryNode || providers.length < 2 || chats.some(passed)) return [];
+  // If all chats complete but are late, the finding about slow nodes covers them.
+  if (failures.every(isSlow)) return [];
+  // If this run cannot reach MySQL or Redis either, that already explains the failures.
+  if (view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   const variant = variantFor(view, failures);
   return [
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant },
       suspects: [everything],
       facts: [
-        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${codesOf(failures)})`,
+        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${formatCodeCounts(failures)})`,
+        // These lines quote the error responses.
         ...errorsInTheirWords(view, failures),
       ],
       explains: [

@@ -4,6 +4,10 @@ import type { CaseId } from '../../model/case-id.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
+// This file returns claims (proposed findings) for routes that are too slow or too expensive everywhere.
+// `testCase.cell` holds the route and node of a test case, and whether it went to the node directly (`entry`).
+
+/** `key` is the limit's name in a route's `expect`. `field` is where a result stores the measured value; it stores the limit in `max`. */
 const LIMITS = [
   { check: 'latency', code: 'too-slow', key: 'maxLatencyMs', field: 'ms', name: 'latency', unit: 'ms' },
   { check: 'cost', code: 'too-expensive', key: 'maxTokens', field: 'tokens', name: 'token usage', unit: 'tokens' },
@@ -11,33 +15,41 @@ const LIMITS = [
 
 type Limit = (typeof LIMITS)[number];
 
+/** A limit must be exceeded on this many nodes, unless the cluster has fewer. */
+const MIN_FAILING_NODES = 2;
+
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
   const values = failures.map((testCase) => count(testCase, field));
   const limit = Math.max(...failures.map((testCase) => count(testCase, 'max')));
+  const range = unique([Math.min(...values), Math.max(...values)]).join(' to ');
   const providers = unique(failures.flatMap(providersOf));
   return makeClaim('exceeded-limits', {
     finding: { id: 'route-expectation-fails', variant: 'limit', values: { key, name } },
     suspects: [{ factor: 'route', level: route }],
     facts: [
       `expected: at most ${limit} ${unit} (${key})`,
-      `received: ${unique([Math.min(...values), Math.max(...values)]).join(' to ')} ${unit}`,
+      `received: ${range} ${unit}`,
       ...(providers.length > 0 ? [`providers that it may reach: ${providers.join(', ')}`] : []),
     ],
     explains: failures,
   });
 }
 
-/** Returns a claim for each route that exceeds a limit of its `expect` on every node, where no rule has found a component to be the cause. */
+/**
+ * Returns a claim for each route that exceeds a limit on every node.
+ * @param explained the test cases for which another rule has already found a cause
+ */
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
     [...groupedBy(casesOf(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {
       const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
       const direct = cases.filter(({ cell }) => cell.entry === 'direct');
-      // A node that has not responded yet may still keep the limit.
-      const mayKeepLimit = (testCase: JudgedCase): boolean => passed(testCase) || text(testCase, 'because') === 'interrupted';
+      // An interrupted test case might still have stayed within the limit.
+      const mayBeWithinLimit = (testCase: JudgedCase): boolean => passed(testCase) || text(testCase, 'because') === 'interrupted';
       const failingNodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
-      const failsAlike = failingNodes.length >= Math.min(2, view.ctx.cluster.nodes.length) && !direct.some(mayKeepLimit);
-      return failsAlike ? claimFor(limit, route, failures) : [];
+      const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
+      if (!failsOnEnoughNodes || direct.some(mayBeWithinLimit)) return [];
+      return [claimFor(limit, route, failures)];
     }),
   );
 }

@@ -5,8 +5,13 @@ import { ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-/** Returns the declared identity whose token `id` is using. A token that the nodes know and that has no row in MySQL is a global token. */
-function holderOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {
+// This file detects identities in the cluster file that were given each other's tokens. A claim is a proposed finding.
+
+/**
+ * Returns the identity among `others` to which the token of `id` really belongs. MySQL names the owner of a user's token. A global token
+ * has no owner there, so it can be attributed only if exactly one of the others is global.
+ */
+function realOwnerOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {
   const owner = ownerOf(view, id);
   if (owner !== undefined) return others.find((other) => identityOf(view, other)?.username === owner);
   const isGlobal = casesNamed(view, claim.explains).some(
@@ -17,31 +22,41 @@ function holderOf(view: RunView, claim: Claim, id: string, others: readonly stri
 }
 
 /** Returns the cycle of identities in which each has the token of the next. The list is empty if `start` is not part of a cycle. */
-function cycleFrom(start: string, next: ReadonlyMap<string, string>): readonly string[] {
-  const ring = [start];
-  for (let current = next.get(start); current !== undefined && !ring.includes(current); current = next.get(current)) ring.push(current);
-  return next.get(ring.at(-1) ?? '') === start ? ring : [];
+function cycleFrom(start: string, realOwners: ReadonlyMap<string, string>): readonly string[] {
+  const cycle = [start];
+  let owner = realOwners.get(start);
+  while (owner !== undefined && !cycle.includes(owner)) {
+    cycle.push(owner);
+    owner = realOwners.get(owner);
+  }
+  return owner === start ? cycle : [];
 }
 
-/** Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets. */
+/**
+ * Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets.
+ * @param claims the claims about single rejected identities; each names its identity as the `level` of its suspect (`culprits`)
+ */
 export function exchangedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const byIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level }) => [level, claim] as const)));
-  const ids = [...byIdentity.keys()];
-  const next = new Map(
-    [...byIdentity].flatMap(([id, claim]) => {
-      const others = ids.filter((other) => other !== id);
-      const holder = holderOf(view, claim, id, others);
-      return holder === undefined ? [] : [[id, holder] as const];
-    }),
-  );
-  const rings = ids.map((id) => cycleFrom(id, next)).filter((ring) => ring.length > 1 && ring[0] === ring.toSorted()[0]);
-  return rings.map((ring) =>
-    makeClaim('credentials', {
+  const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level: id }) => [id, claim] as const)));
+  const ids = [...claimByIdentity.keys()];
+  const realOwners = new Map<string, string>();
+  for (const [id, claim] of claimByIdentity) {
+    const others = ids.filter((other) => other !== id);
+    const owner = realOwnerOf(view, claim, id, others);
+    if (owner !== undefined) realOwners.set(id, owner);
+  }
+  // Each cycle is found once from each of its members. Only the copy that starts with the smallest id is kept.
+  const cycles = ids.map((id) => cycleFrom(id, realOwners)).filter((cycle) => cycle.length > 1 && cycle[0] === cycle.toSorted()[0]);
+  const [firstNode = ''] = nodesOf(view);
+  return cycles.map((cycle) => {
+    const [firstIdentity = ''] = cycle;
+    const explainedCaseIds = unique(cycle.flatMap((id) => claimByIdentity.get(id)?.explains ?? []));
+    return makeClaim('credentials', {
       finding: { id: 'tokens-exchanged' },
-      suspects: ring.map((level) => ({ factor: 'identity', level })),
-      facts: ring.map((id) => `the token of ${id} is the one of ${next.get(id)}`),
-      next: probeIdentity(view, nodesOf(view)[0] ?? '', ring[0] ?? ''),
-      explains: casesNamed(view, unique(ring.flatMap((id) => byIdentity.get(id)?.explains ?? []))),
-    }),
-  );
+      suspects: cycle.map((id) => ({ factor: 'identity', level: id })),
+      facts: cycle.map((id) => `the token of ${id} is the one of ${realOwners.get(id)}`),
+      next: probeIdentity(view, firstNode, firstIdentity),
+      explains: casesNamed(view, explainedCaseIds),
+    });
+  });
 }

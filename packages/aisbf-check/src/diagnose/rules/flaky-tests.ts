@@ -9,36 +9,42 @@ import { everything } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-/** Fewer flaky tests of one check are only a remark. */
+// This file returns claims (proposed findings) for checks with many flaky tests. `view.cells` holds the test cases; each has its
+// node, route and identity in `cell`, and its result in `verdict`. A suspect is a component with a kind (`factor`) and a name (`level`).
+
+/** A check gets a finding from this many flaky tests on. */
 const MIN_FLAKY_TESTS = 4;
 
-const LEVELS_OF: readonly (readonly [FactorName, (testCase: JudgedCase) => readonly string[]])[] = [
-  ['node', ({ cell }) => (cell.node === undefined ? [] : [cell.node])],
-  ['entry', ({ cell }) => (cell.entry === 'balancer' ? ['balancer'] : [])],
-  ['provider', providersOf],
-  ['route', ({ cell }) => (cell.route === undefined ? [] : [cell.route])],
-  ['identity', ({ cell }) => (cell.identity === undefined ? [] : [cell.identity])],
+/** For each kind of component, `namesIn` returns the components that a test case involves. */
+const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn: (testCase: JudgedCase) => readonly string[] }[] = [
+  { factor: 'node', namesIn: ({ cell }) => (cell.node === undefined ? [] : [cell.node]) },
+  { factor: 'entry', namesIn: ({ cell }) => (cell.entry === 'balancer' ? ['balancer'] : []) },
+  { factor: 'provider', namesIn: providersOf },
+  { factor: 'route', namesIn: ({ cell }) => (cell.route === undefined ? [] : [cell.route]) },
+  { factor: 'identity', namesIn: ({ cell }) => (cell.identity === undefined ? [] : [cell.identity]) },
 ];
 
-/** Returns the components that take part in every flaky test of a check, but not in every test of it. */
+/** Returns the components that take part in every flaky test of a check, but not in all tests of that check. */
 function sharedBy(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
-  return LEVELS_OF.flatMap(([factor, levelsOf]) => {
-    const isIn = (cases: readonly JudgedCase[], level: string): boolean => cases.every((testCase) => levelsOf(testCase).includes(level));
-    return unique(flaky.flatMap(levelsOf))
-      .filter((level) => isIn(flaky, level) && !isIn(all, level))
-      .map((level) => ({ factor, level }));
+  return COMPONENT_KINDS.flatMap(({ factor, namesIn }) => {
+    const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((testCase) => namesIn(testCase).includes(name));
+    return unique(flaky.flatMap(namesIn))
+      .filter((name) => isInEvery(flaky, name) && !isInEvery(all, name))
+      .map((name) => ({ factor, level: name }));
   });
 }
 
-/** A process that waits for the processor half of the time measures twice the latency, which says nothing about the cluster. */
+/** True if the latency is within its limit once the time is subtracted in which this process (the `observer`) waited for a CPU. */
 function isLateFromLoad({ record }: RunView, testCase: JudgedCase): boolean {
   const limitMs = count(testCase, 'max');
-  return limitMs > 0 && count(testCase, 'ms') * (1 - (record.ended?.observer?.waitingShare ?? 0)) <= limitMs;
+  const cpuWaitShare = record.ended?.observer?.waitingShare ?? 0;
+  const correctedMs = count(testCase, 'ms') * (1 - cpuWaitShare);
+  return limitMs > 0 && correctedMs <= limitMs;
 }
 
-/** A component that is reported as slow or stalling also delays some first tries, so these need no finding of their own. */
-const isLateFrom = (testCase: JudgedCase, delays: readonly Claim[]): boolean =>
-  count(testCase, 'max') > 0 && delays.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
+/** True if the test case has a latency limit (`max`) and involves a component that another claim already reports as slow. */
+const isLateFromSlowComponent = (testCase: JudgedCase, slownessClaims: readonly Claim[]): boolean =>
+  count(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
 
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
   const shared = sharedBy(flaky, casesOf(view, check));
@@ -57,18 +63,21 @@ function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): C
 }
 
 /** Returns a warning for each check with many tests that passed only at the second try, and that no other finding explains. */
-export function claimsForFlakyTests(view: RunView, known: readonly Claim[]): readonly Claim[] {
+export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]): readonly Claim[] {
+  // If several machines (`vantages`) probed the cluster, each is examined separately.
   if (view.vantages !== undefined) {
-    const claims = view.vantages.flatMap((vantage) => claimsForFlakyTests(vantage, known));
+    const claims = view.vantages.flatMap((vantage) => claimsForFlakyTests(vantage, otherClaims));
     return uniqBy(claims, ({ finding }) => JSON.stringify(finding.culprits));
   }
-  const explained = new Set(known.flatMap(({ explains }) => explains));
-  const delays = known.filter(({ explains }) => casesNamed(view, explains).some(cameLate));
+  const explained = new Set(otherClaims.flatMap(({ explains }) => explains));
+  const slownessClaims = otherClaims.filter(({ explains }) => casesNamed(view, explains).some(cameLate));
   const flaky = view.cells.filter(
     (testCase) =>
-      testCase.verdict.flaky === true && !explained.has(testCase.id) && !isLateFromLoad(view, testCase) && !isLateFrom(testCase, delays),
+      testCase.verdict.flaky === true &&
+      !explained.has(testCase.id) &&
+      !isLateFromLoad(view, testCase) &&
+      !isLateFromSlowComponent(testCase, slownessClaims),
   );
-  return [...groupedBy(flaky, ({ cell }) => cell.check)].flatMap(([check, cases]) =>
-    cases.length < MIN_FLAKY_TESTS ? [] : claimFor(view, check, cases),
-  );
+  const flakyByCheck = [...groupedBy(flaky, ({ cell }) => cell.check)];
+  return flakyByCheck.filter(([, cases]) => cases.length >= MIN_FLAKY_TESTS).map(([check, cases]) => claimFor(view, check, cases));
 }

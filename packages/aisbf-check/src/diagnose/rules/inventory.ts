@@ -27,6 +27,10 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
+// This rule returns claims (proposed findings) for nodes whose configuration or version differs from that of the others.
+// A comparison is a test case that compares one item of one node with the other nodes, or with a declared value. `testCase.cell` names the
+// node, the check and the item (`part`), such as `providers` or `version`.
+
 const comparisons = oncePer((view: RunView): readonly JudgedCase[] => [
   ...casesOf(view, 'same-inventory'),
   ...casesOf(view, 'same-version'),
@@ -37,7 +41,7 @@ const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs
 const isUnknownRouteOrProvider = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
 /** A user's routes are rows of the database, so they say nothing about the configuration files of a node. */
-const ofUserRoute = (testCase: JudgedCase): boolean => text(testCase, 'kind')?.startsWith('user-') === true;
+const isOnUserRoute = (testCase: JudgedCase): boolean => text(testCase, 'kind')?.startsWith('user-') === true;
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
 const isUserOnOpenNode = (view: RunView, testCase: JudgedCase): boolean =>
@@ -48,12 +52,12 @@ const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCas
   directChatsOn(view, node).filter(
     (testCase) =>
       isUnknownRouteOrProvider(testCase) &&
-      !ofUserRoute(testCase) &&
+      !isOnUserRoute(testCase) &&
       !isUserOnOpenNode(view, testCase) &&
       sameChatOnEachNode(view, testCase).some(passed),
   );
 
-const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
+const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
 
 const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
 
@@ -61,6 +65,7 @@ const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'ver
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
+  // The cache test chats over a provider, so it is affected if the providers differ.
   const cache = providersDiffer
     ? casesOf(view, 'shared-cache').filter(
         (testCase) => (testCase.cell.node === node && failed(testCase)) || text(testCase, 'because') === 'endpoint-differs',
@@ -73,39 +78,40 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
         failedWith(testCase, 'empty') ||
         ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlocked(testCase)),
     ),
+    // These are the reads of cache entries that this node should have written.
     ...readsFrom(view, [node]),
     ...cache,
     ...throughBalancer(view, node, isUnknownRouteOrProvider),
   ];
 }
 
-/** A node that differs from the rest: its failed comparisons, and those of other nodes that it accounts for. */
+/** A node that differs from the rest. `differences` are its failed comparisons, and `alsoExplains` those that it causes on other nodes. */
 interface Drift {
   readonly node: string;
   readonly differences: readonly JudgedCase[];
   readonly alsoExplains: readonly JudgedCase[];
 }
 
-/** Nodes have the same key if they agree with each other in all that sets them apart. A comparison lists the nodes that share a value. */
+/** Returns a key that is equal for nodes which differ from the rest in the same way. Any other node gets a key of its own. */
 function groupKeyOf({ node, differences }: Drift): string {
   const shared = differences.filter((testCase) => failedWith(testCase, 'differs'));
   const isComparable = shared.length > 0 && shared.length === differences.length;
-  return JSON.stringify(
-    isComparable ? shared.map((testCase) => [testCase.cell.check, testCase.cell.part, texts(testCase, 'nodes')]) : node,
-  );
+  if (!isComparable) return JSON.stringify(node);
+  // The field `nodes` of a comparison lists the nodes that have the same value as this one.
+  return JSON.stringify(shared.map((testCase) => [testCase.cell.check, testCase.cell.part, texts(testCase, 'nodes')]));
 }
 
 function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
   const nodes = group.map(({ node }) => node);
   const failures = group.flatMap(({ differences }) => differences);
   const missing = unique(nodes.flatMap((node) => chatsOverMissingRoutes(view, node)).flatMap(({ cell }) => cell.route ?? []));
-  const isOne = nodes.length === 1;
+  const isSingleNode = nodes.length === 1;
   return makeClaim('inventory', {
     finding: { id: failures.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: nodes.map(nodeSuspect),
     facts: [
-      `${inFull(nodes)} ${isOne ? 'differs' : 'agree with each other, and differ from the rest'} in: ${partsOf(failures).join(', ') || 'the routes it knows'}`,
-      ...(missing.length > 0 ? [`${isOne ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
+      `${inFull(nodes)} ${isSingleNode ? 'differs' : 'agree with each other, and differ from the rest'} in: ${comparedItemsOf(failures).join(', ') || 'the routes it knows'}`,
+      ...(missing.length > 0 ? [`${isSingleNode ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
     ],
     explains: [
       ...group.flatMap(({ node, differences, alsoExplains }) => [
@@ -118,62 +124,66 @@ function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
   });
 }
 
-/** One claim for each set of nodes that lack what declared routes need. A node with another version has its own finding, which says more. */
+/**
+ * Returns one claim for each gap: items that declared routes need and that some nodes lack. A gap is left out if one of those nodes runs
+ * another version, because the finding about the version says more.
+ */
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
   const versions = failures.filter(isVersion);
-  const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || hasPeer(view, testCase)));
+  const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
   const gaps = configGaps(view).filter(({ lacking }) => !versions.some(({ cell }) => lacking.includes(cell.node ?? '')));
   return gaps.map((gap) => {
-    const ofGap = differencesOf(gap, differences);
+    const gapDifferences = differencesOf(gap, differences);
     const otherRoutes = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
-    const effects = [...gap.lacking.flatMap((node) => effectsOfDrift(view, node, ofGap)), ...balancerReadsExplainedBy(view, gap.lacking)];
-    return configGapClaim(
-      view,
-      gap,
-      ofGap,
-      effects.filter(({ cell }) => !otherRoutes.includes(cell.route ?? '')),
-    );
+    const effects = [
+      ...gap.lacking.flatMap((node) => effectsOfDrift(view, node, gapDifferences)),
+      ...balancerReadsExplainedBy(view, gap.lacking),
+    ];
+    const effectsOfThisGap = effects.filter(({ cell }) => !otherRoutes.includes(cell.route ?? ''));
+    return configGapClaim(view, gap, gapDifferences, effectsOfThisGap);
   });
 }
 
+/** Without a majority, any of the nodes may be the wrong one. So each is also listed as an alternative suspect (`rivals`). */
 function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
   const nodes = nodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
-  const version = failures.some(isVersion);
+  const versionsDiffer = failures.some(isVersion);
   return makeClaim('inventory', {
-    finding: { id: version ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
+    finding: { id: versionsDiffer ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
     suspects: nodes.map(nodeSuspect),
-    facts: [`they differ in: ${partsOf(failures).join(', ')}; no value has a majority`],
+    facts: [`they differ in: ${comparedItemsOf(failures).join(', ')}; no value has a majority`],
     explains: failures,
     attribution: 'ambiguous',
     rivals: nodes.map((node) => [nodeSuspect(node)]),
   });
 }
 
-/** A title of 70 characters has this much room for the id of a spec and its projection together. */
+/** A title of 70 characters has this much room for the id of a `consistency` entry and its `project` expression together. */
 const MAX_ID_AND_PROJECTION_LENGTH = 29;
 
 /** Chooses the title by the kind of mismatch: no value at all, another value than declared, or other rows than the database has. */
 function notAsDeclaredFinding(view: RunView, item: string, failures: readonly JudgedCase[]): NamedFinding {
   const id = 'not-as-declared';
-  const isSpec = failures.every((testCase) => isOfCheck(testCase, 'consistency'));
-  const spec = isSpec ? view.ctx.cluster.consistency.find((candidate) => candidate.id === item) : undefined;
+  const isConsistencyEntry = failures.every((testCase) => isOfCheck(testCase, 'consistency'));
+  const entry = isConsistencyEntry ? view.ctx.cluster.consistency.find((candidate) => candidate.id === item) : undefined;
   if (failures.every((testCase) => failedWith(testCase, 'empty'))) {
-    if (spec?.project === undefined) return { id, variant: 'no-value', values: { item } };
-    const fitsTitle = item.length + spec.project.length <= MAX_ID_AND_PROJECTION_LENGTH;
-    return { id, variant: 'spec-no-match', values: { item, projection: fitsTitle ? spec.project : '`project`' } };
+    if (entry?.project === undefined) return { id, variant: 'no-value', values: { item } };
+    const fitsTitle = item.length + entry.project.length <= MAX_ID_AND_PROJECTION_LENGTH;
+    return { id, variant: 'spec-no-match', values: { item, projection: fitsTitle ? entry.project : '`project`' } };
   }
-  if (spec === undefined) return { id, values: { item } };
-  return { id, variant: spec.expect === 'rows' ? 'spec-rows' : 'spec-value', values: { item } };
+  if (entry === undefined) return { id, values: { item } };
+  return { id, variant: entry.expect === 'rows' ? 'spec-rows' : 'spec-value', values: { item } };
 }
 
+/** Returns a claim for each item that is not as declared on several nodes, and is as declared on none. */
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
-  const named = unique(failures.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
-  return named.flatMap((name) => {
-    const same = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === name;
-    const failuresOfItem = failures.filter(same);
+  const checkAndItemKeys = unique(failures.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
+  return checkAndItemKeys.flatMap((name) => {
+    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === name;
+    const failuresOfItem = failures.filter(comparesSameItem);
     const part = failuresOfItem[0]?.cell.part ?? '';
-    const passesSomewhere = comparisons(view).some((testCase) => same(testCase) && passed(testCase));
+    const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && passed(testCase));
     if (passesSomewhere || failuresOfItem.length < 2) return [];
     return [
       makeClaim('inventory', {
@@ -193,24 +203,31 @@ export const inventory: Rule = {
   propose(view) {
     const differing = comparisons(view).filter((testCase) => differs(testCase) || failedWith(testCase, 'not-as-declared'));
     const gaps = claimsForGaps(view, differing);
-    const ofGaps = new Set(gaps.flatMap(({ explains }) => explains));
-    const failures = differing.filter(({ id }) => !ofGaps.has(id));
+    const explainedByGaps = new Set(gaps.flatMap(({ explains }) => explains));
+    const failures = differing.filter(({ id }) => !explainedByGaps.has(id));
     const withoutMajority = failures.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
     const outvotedButDeclared = outvotedDeclaredVersions(view, failures);
-    const nodesLackingRoutes = nodesOf(view).filter((node) => chatsOverMissingRoutes(view, node).some(({ id }) => !ofGaps.has(id)));
+    const nodesLackingRoutes = nodesOf(view).filter((node) =>
+      chatsOverMissingRoutes(view, node).some(({ id }) => !explainedByGaps.has(id)),
+    );
     const drifts = nodesOf(view).flatMap((node): readonly Drift[] => {
       const differencesOfNode = failures.filter(
         (testCase) =>
           testCase.cell.node === node &&
           !withoutMajority.includes(testCase) &&
           !outvotedButDeclared.includes(testCase) &&
-          hasPeer(view, testCase),
+          passesOnAnotherNode(view, testCase),
       );
+      // A node that fails chats which other nodes serve is wrong, whatever the majority has.
       const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < nodesOf(view).length;
       if (differencesOfNode.length === 0 && !isShownWrong) return [];
       // If the versions differ, the declared release decides which nodes are wrong.
-      const named = differencesOfNode.some(otherThanDeclared) ? [...withoutMajority.filter(isVersion), ...outvotedButDeclared] : [];
-      return [{ node, differences: differencesOfNode, alsoExplains: isShownWrong ? withoutMajority.filter(didNotPass) : named }];
+      const otherVersionFailures = differencesOfNode.some(runsUndeclaredVersion)
+        ? [...withoutMajority.filter(isVersion), ...outvotedButDeclared]
+        : [];
+      return [
+        { node, differences: differencesOfNode, alsoExplains: isShownWrong ? withoutMajority.filter(didNotPass) : otherVersionFailures },
+      ];
     });
     const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
     return [
@@ -222,17 +239,19 @@ export const inventory: Rule = {
   },
 };
 
-const otherThanDeclared = (testCase: JudgedCase): boolean => isVersion(testCase) && failedWith(testCase, 'not-as-declared');
+const runsUndeclaredVersion = (testCase: JudgedCase): boolean => isVersion(testCase) && failedWith(testCase, 'not-as-declared');
 
 /** Returns the failed version comparisons of nodes that run the declared release. They are outvoted, but the majority is wrong. */
 function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
-  if (!failures.some(otherThanDeclared)) return [];
-  const right = casesOf(view, 'same-version')
+  if (!failures.some(runsUndeclaredVersion)) return [];
+  const nodesOnDeclaredRelease = casesOf(view, 'same-version')
     .filter(passed)
     .map((testCase) => testCase.cell.node);
-  return failures.filter((testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && right.includes(testCase.cell.node));
+  return failures.filter(
+    (testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && nodesOnDeclaredRelease.includes(testCase.cell.node),
+  );
 }
 
 /** True if another node passes the same comparison. */
-const hasPeer = (view: RunView, testCase: JudgedCase): boolean =>
+const passesOnAnotherNode = (view: RunView, testCase: JudgedCase): boolean =>
   comparisons(view).some((other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && passed(other));

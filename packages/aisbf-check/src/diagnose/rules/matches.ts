@@ -6,6 +6,10 @@ import { oncePer } from '../../model/once.js';
 import { balancerSuspect, everything, mysqlSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { ComponentKind, Condition, Match, Text } from '../findings/definition.js';
 
+// A finding's definition can state a condition under which the finding applies. This file evaluates such conditions. A match is a group of
+// failed test cases that meets one, with the suspected components. A suspect has a kind (`factor`) and a name (`level`).
+// `view.cells` holds the test cases. `testCase.cell` holds what each one tested; the meaning of its `part` depends on the check.
+
 const suspectAt = (factor: Suspect['factor'], level: string | undefined): Suspect | undefined =>
   level === undefined ? undefined : { factor, level };
 
@@ -31,6 +35,7 @@ const groupByComponent = (cases: readonly JudgedCase[], kind: ComponentKind) =>
 
 const casesByComponent = oncePer((view: RunView) => memoize((kind: ComponentKind) => groupByComponent(view.cells, kind)));
 
+/** Builds the match for these failures. Nodes without a `comparable` test case are ignored when deciding whether every node fails. */
 function toMatch(view: RunView, { component, comparable }: Condition, failures: readonly JudgedCase[]): Match {
   const suspects = uniqBy(
     failures.flatMap((testCase) => COMPONENTS[component](testCase) ?? []),
@@ -49,30 +54,34 @@ function toMatch(view: RunView, { component, comparable }: Condition, failures: 
   };
 }
 
+/** Returns one match for each component, or one combined match if the condition or the title asks for that. */
 function matchComponents(view: RunView, condition: Condition, title: Text, selected: readonly JudgedCase[]): readonly Match[] {
   const { component, when, onNodes, combine } = condition;
   const perComponent = [...groupByComponent(selected, component).values()]
     .map((failures) => toMatch(view, condition, failures))
     .filter((match) => when?.(match) ?? true);
   if (perComponent.length === 0) return [];
-  const combined = toMatch(
-    view,
-    condition,
-    perComponent.flatMap(({ failures }) => failures),
-  );
-  if (onNodes === (combined.isOnEveryNode ? 'some' : 'all')) return [];
-  const forms = typeof title === 'string' ? undefined : title;
-  if (combined.isOnEveryNode && component === 'node' && (forms?.all !== undefined || onNodes === 'all'))
-    return [{ ...combined, suspects: [everything] }];
-  return (combine ?? forms?.several !== undefined) ? [combined] : perComponent;
+  const allFailures = perComponent.flatMap(({ failures }) => failures);
+  const combined = toMatch(view, condition, allFailures);
+  // `onNodes` limits a condition to failures on only some nodes, or on all of them.
+  if (onNodes === 'some' && combined.isOnEveryNode) return [];
+  if (onNodes === 'all' && !combined.isOnEveryNode) return [];
+  // A title is a plain string, or has separate wordings for several components and for all nodes.
+  const wordings = typeof title === 'string' ? undefined : title;
+  const canBlameCluster = component === 'node' && (wordings?.all !== undefined || onNodes === 'all');
+  if (combined.isOnEveryNode && canBlameCluster) return [{ ...combined, suspects: [everything] }];
+  const hasPluralWording = wordings?.several !== undefined;
+  const shouldCombine = combine ?? hasPluralWording;
+  return shouldCombine ? [combined] : perComponent;
 }
 
-/** Finds where a condition is met. Several components, or all nodes, make one match if the title has a form for that. */
+/** Returns the matches of a condition. `codes` and `where` select the test cases, and `splitBy` divides them into separate groups. */
 export function findMatches(view: RunView, condition: Condition, title: Text): readonly Match[] {
   const { codes, where, splitBy } = condition;
   const selected = casesThatDidNotPass(view).filter(
     (testCase) => (codes === undefined || failedWith(testCase, ...codes)) && (where?.(testCase, view) ?? true),
   );
+  // The array turns an undefined value into a valid key, so that no test case is dropped.
   const groups = groupedBy(selected, (testCase) => JSON.stringify([splitBy?.(testCase, view)]));
   return [...groups.values()].flatMap((group) => matchComponents(view, condition, title, group));
 }

@@ -13,6 +13,9 @@ import { everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule returns claims (proposed findings) for errors that come from a proxy in front of a node, and not from AISBF.
+// An exchange is a request with its response (`http`) and the interpretation of that response (`reading`).
+
 /** Body size limits and rate limits have separate findings. */
 const LIMIT_STATUSES: readonly number[] = [413, 429];
 
@@ -22,7 +25,7 @@ const OVERLOAD_BODY = 'Service Unavailable';
 const isProxyError = ({ reading, http }: Responded): boolean =>
   reading.isFromGateway && !LIMIT_STATUSES.includes(http.status) && http.body.trim() !== OVERLOAD_BODY;
 
-/** Returns the test cases that failed because of a proxy's error. The author of a dashboard page is unknown, so its status decides. */
+/** Returns the test cases that failed because of a proxy's error. If the sender of a response is unknown, its status must match such an error. */
 function casesFailedBy(view: RunView, errors: readonly Responded[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const statuses = new Set(errors.map(({ http }) => http.status));
   return cases.filter((testCase) => {
@@ -38,19 +41,19 @@ const proxyFailuresOn = (view: RunView, node: string): readonly JudgedCase[] =>
 /** Returns the paths that proxies block on purpose while chats reach every node. The list is empty if the proxies cause any other error. */
 function closedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
   const isChat = ({ request }: Responded): boolean => request.path.endsWith('/chat/completions');
-  // A node that rejects a large body unread closes the connection, and the proxy says 502.
+  // Requests with padded bodies are left out: a node that rejects one unread closes the connection, and the proxy then returns 502.
   const all = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
-  const paths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
-  const isOnPurpose = paths.every(([, exchanges]) => areInterceptedByGateway(exchanges) && !exchanges.some(isChat));
-  return isOnPurpose && all.some(isChat) && !directChats(view).some((one) => failedWith(one, 'no-answer'))
-    ? unique(paths.map(([path]) => pathRoot(path)))
-    : [];
+  const failingPaths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
+  const isOnPurpose = failingPaths.every(([, exchanges]) => areInterceptedByGateway(exchanges) && !exchanges.some(isChat));
+  const chatsReachNodes = all.some(isChat) && !directChats(view).some((chat) => failedWith(chat, 'no-answer'));
+  if (!isOnPurpose || !chatsReachNodes) return [];
+  return unique(failingPaths.map(([path]) => pathRoot(path)));
 }
 
 /** nginx says this to a client whose certificate is missing or invalid. */
 const CLIENT_CERTIFICATE_ERROR = /No required SSL certificate|The SSL certificate error/;
 
-/** Chooses a variant by the most frequent error of each proxy. */
+/** Chooses more specific advice for the finding, by the most frequent error of each proxy. */
 function refinementFor(errorsByProxy: readonly (readonly Responded[])[]): 'success-page' | 'client-certificate' | undefined {
   const responses = errorsByProxy.flatMap((errors) => mostFrequentResponse(errors) ?? []);
   if (responses.some(({ status }) => status === 200)) return 'success-page';
@@ -58,8 +61,8 @@ function refinementFor(errorsByProxy: readonly (readonly Responded[])[]): 'succe
 }
 
 /** Makes one claim for proxy errors on every node. The cause is a shared firewall or proxy, or one that blocks this machine. */
-function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
-  const responses = [...nodes, 'balancer'].flatMap((place) => exchangesWith(view, place));
+function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
+  const responses = [...nodes, 'balancer'].flatMap((target) => exchangesWith(view, target));
   const errors = responses.filter(isProxyError);
   const closed = closedPaths(view, nodes);
   const refinement = refinementFor([errors]);
@@ -68,11 +71,13 @@ function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
       closed.length === 0
         ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
         : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: closed.join(', ') } },
+    // If only some paths are blocked, the suspect is the setting `nodes` of the cluster file.
     suspects: [closed.length === 0 ? everything : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${inTheirWords(errors)}`],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlocked),
+      // These comparisons had no other node left to compare with.
       ...withoutPeers(view),
       ...balancerReadsExplainedBy(view, nodes),
     ],
@@ -86,8 +91,9 @@ const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Respon
 /** True if other nodes return the same statuses to the same requests. The proxy then only replaces the error pages. */
 function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
   const others = nodesOf(view).filter((node) => !nodes.includes(node));
-  const known = new Set(others.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
-  return nodes.every((node) => exchangesWith(view, node).every((one) => !isProxyError(one) || known.has(requestAndStatusKey(one))));
+  const seenOnOtherNodes = new Set(others.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
+  const proxyErrors = nodes.flatMap((node) => exchangesWith(view, node)).filter(isProxyError);
+  return proxyErrors.every((error) => seenOnOtherNodes.has(requestAndStatusKey(error)));
 }
 
 /** Proposes a finding for errors that a proxy in front of some or all nodes generates. */
@@ -95,7 +101,7 @@ export const nodeProxy: Rule = {
   id: 'node-proxy',
   propose(view): readonly Claim[] {
     const all = nodesOf(view);
-    if (all.length > 1 && all.every((node) => proxyFailuresOn(view, node).length > 0)) return [errorsOfEveryNode(view, all)];
+    if (all.length > 1 && all.every((node) => proxyFailuresOn(view, node).length > 0)) return [claimForEveryNode(view, all)];
     const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && proxyFailuresOn(view, node).length > 0);
     if (nodes.length === 0) return [];
     const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxyError)));
@@ -108,6 +114,7 @@ export const nodeProxy: Rule = {
           const errors = responses.filter(isProxyError);
           return [
             `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${inTheirWords(errors)}`,
+            // These lines say which kinds of request the errors are limited to.
             ...scopeFacts(scopeOfErrors(errors, responses)),
           ];
         }),

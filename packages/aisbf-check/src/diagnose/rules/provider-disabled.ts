@@ -8,6 +8,10 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// After failed calls, a node puts a provider into cooldown and rejects chats over it for a while. This rule returns a claim (a proposed
+// finding) if only some nodes do so. A control is a test chat over exactly one provider through one node. A `ProviderStatus` lists the nodes
+// on which the controls complete (`working`), fail (`failing`) or are rejected because of a cooldown (`cooling`).
+
 /** Returns the direct chats over a provider to which one of these nodes responded. */
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
   return [...view.seen.all()].filter(({ question: request, outcome }) => {
@@ -25,28 +29,30 @@ function othersCompletedAround(view: RunView, { provider, working }: ProviderSta
   );
 }
 
-/** A failed call starts a cooldown on all nodes, also if the node that made it fails over every provider. */
+/** True if a control failed on a node that fails over every provider. Even that failure starts a cooldown on all nodes. */
 const hasFailedCall = (view: RunView, provider: string): boolean =>
-  controlsOf(view).some(
-    (control) => control.provider === provider && typeof control.outcome === 'object' && failingNodes(view).has(control.node),
-  );
+  controlsOf(view).some((control) => {
+    // Only the outcome of a failed control is an object.
+    const hasFailed = typeof control.outcome === 'object';
+    return control.provider === provider && hasFailed && failingNodes(view).has(control.node);
+  });
 
-function claimFor(view: RunView, standing: ProviderStatus, node: string): Claim {
-  const isConfirmed = othersCompletedAround(view, standing, node);
+function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
+  const isConfirmed = othersCompletedAround(view, status, node);
   return makeClaim('provider-disabled', {
     finding: {
       id: 'node-disabled-provider',
       variant: isConfirmed ? undefined : 'unconfirmed',
-      values: { node, provider: standing.provider },
+      values: { node, provider: status.provider },
     },
-    suspects: [nodeSuspect(node), { factor: 'provider', level: standing.provider }],
+    suspects: [nodeSuspect(node), { factor: 'provider', level: status.provider }],
     facts: [
-      `${node} reports ${standing.provider} as disabled or in cooldown; it completes through ${standing.working.join(', ')}`,
+      `${node} reports ${status.provider} as disabled or in cooldown; it completes through ${status.working.join(', ')}`,
       isConfirmed
-        ? `other nodes completed over ${standing.provider} before and after ${node} rejected it`
+        ? `other nodes completed over ${status.provider} before and after ${node} rejected it`
         : 'the order of the requests does not rule out a cooldown of all nodes that ended in between: run it again',
     ],
-    explains: casesExplainedByProvider(view, standing.provider, node),
+    explains: casesExplainedByProvider(view, status.provider, node),
     ...(isConfirmed ? {} : { attribution: 'ambiguous' as const }),
   });
 }
@@ -58,18 +64,16 @@ function claimFor(view: RunView, standing: ProviderStatus, node: string): Claim 
 export const providerDisabled: Rule = {
   id: 'provider-disabled',
   propose(view) {
-    const sick = brokenNodes(view);
+    const faultyNodes = brokenNodes(view);
     if (directChats(view).length === 0) return [];
-    return providerStatuses(controlsOf(view).filter(({ node }) => !sick.has(node)))
-      .filter(({ working, cooling }) => working.length > 0 && cooling.length > 0)
-      .flatMap((standing) =>
-        standing.cooling
-          .filter((node) => !standing.working.includes(node))
-          .filter(
-            (node) =>
-              (standing.failing.length === 0 && !hasFailedCall(view, standing.provider)) || othersCompletedAround(view, standing, node),
-          )
-          .map((node) => claimFor(view, standing, node)),
-      );
+    const statuses = providerStatuses(controlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
+    const partlyDisabled = statuses.filter(({ working, cooling }) => working.length > 0 && cooling.length > 0);
+    return partlyDisabled.flatMap((status) => {
+      const mayBeSharedCooldown = status.failing.length > 0 || hasFailedCall(view, status.provider);
+      return status.cooling
+        .filter((node) => !status.working.includes(node))
+        .filter((node) => !mayBeSharedCooldown || othersCompletedAround(view, status, node))
+        .map((node) => claimFor(view, status, node));
+    });
   },
 };

@@ -14,6 +14,9 @@ import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 
+// This file builds the claims (proposed findings) for providers that fail through every node. A `ProviderStatus` lists the nodes through
+// which a provider completes chats (`working`), fails (`failing`) or is in cooldown (`cooling`), and the result codes of its failures.
+
 /** A provider gets the first of these findings that covers the result codes of all its failures. */
 const FINDINGS_BY_CODES = [
   { id: 'provider-rate-limits', codes: ['rate-limited'] },
@@ -22,9 +25,11 @@ const FINDINGS_BY_CODES = [
   { id: 'provider-too-expensive', codes: ['too-expensive'] },
 ] as const satisfies readonly { readonly id: string; readonly codes: readonly ResultCode[] }[];
 
-const idFor = (codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id'] | 'provider-down' =>
-  FINDINGS_BY_CODES.find((one) => codes.length > 0 && codes.every((code) => one.codes.some((listed) => listed === code)))?.id ??
-  'provider-down';
+function findingIdFor(codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id'] | 'provider-down' {
+  if (codes.length === 0) return 'provider-down';
+  const coversAllCodes = (covered: readonly string[]): boolean => codes.every((code) => covered.includes(code));
+  return FINDINGS_BY_CODES.find((finding) => coversAllCodes(finding.codes))?.id ?? 'provider-down';
+}
 
 /** Returns the failed calls to a group of providers, and classifies their failure. */
 function failureOf(view: RunView, group: readonly ProviderStatus[]) {
@@ -34,13 +39,14 @@ function failureOf(view: RunView, group: readonly ProviderStatus[]) {
   // A failed connection is the usual failure of a provider, so the title does not name it.
   const className = errorClass === undefined || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
   const kind = {
-    id: idFor(group.flatMap(({ codes }) => codes)),
+    id: findingIdFor(group.flatMap(({ codes }) => codes)),
     cause: causeIn(calls),
     errorClass,
     error: status === undefined ? className : `HTTP ${status}`,
     // A node counts an empty completion as a success, so no rotation moves on to another member.
     isEmpty: calls.length > 0 && calls.every(({ reading }) => reading.meaning.isEmpty === true),
-    isUsers: group.every(({ provider }) => isUsersProvider(view, provider)),
+    // A user's own providers are configured in the database, and shared providers in providers.json.
+    isUserOwned: group.every(({ provider }) => isUsersProvider(view, provider)),
   };
   return { calls, kind };
 }
@@ -50,7 +56,7 @@ type FailureKind = ReturnType<typeof failureOf>['kind'];
 /** False for a provider that only exceeds a limit of time or cost. */
 const isError = ({ id }: FailureKind): boolean => id !== 'provider-slow' && id !== 'provider-too-expensive';
 
-function rejection({ error = 'an error', isUsers }: FailureKind, cause: NonNullable<FailureKind['cause']>): NamedFinding {
+function rejectionFinding({ error = 'an error', isUserOwned }: FailureKind, cause: NonNullable<FailureKind['cause']>): NamedFinding {
   const id = 'provider-rejects-calls';
   switch (cause) {
     case 'quota':
@@ -58,17 +64,18 @@ function rejection({ error = 'an error', isUsers }: FailureKind, cause: NonNulla
     case 'model':
       return { id, variant: 'model' };
     case 'not-found':
-      return { id, variant: 'not-found', values: { configuration: isUsers ? 'the table user_providers' : 'providers.json' } };
+      return { id, variant: 'not-found', values: { configuration: isUserOwned ? 'the table user_providers' : 'providers.json' } };
     case 'key':
-      return { id, variant: isUsers ? 'stored-key' : 'key' };
+      return { id, variant: isUserOwned ? 'stored-key' : 'key' };
     case 'forbidden':
       return { id, variant: 'forbidden', values: { error } };
   }
 }
 
+/** Chooses the finding and its wording. `hasSubstitute` means that other providers keep the routes working. */
 function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly: boolean): NamedFinding {
   const { id, cause, error, isEmpty } = kind;
-  if (cause !== undefined) return rejection(kind, cause);
+  if (cause !== undefined) return rejectionFinding(kind, cause);
   if (isEmpty) return { id: 'provider-malformed-responses', variant: 'empty' };
   if (id !== 'provider-down') return { id, variant: undefined };
   if (!hasSubstitute) return error === undefined ? { id, variant: undefined } : { id, variant: 'with-error', values: { error } };
@@ -77,14 +84,15 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
-function probesFact(group: readonly ProviderStatus[], { id, isUsers }: FailureKind): string {
+/** Summarizes the results of the direct chats over these providers in one line of evidence. */
+function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: FailureKind): string {
   const names = inFull(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
-  const codes = unique(group.flatMap((standing) => standing.codes)).join(', ');
+  const codes = unique(group.flatMap((status) => status.codes)).join(', ');
   if (id === 'provider-too-expensive')
     return `probed directly, ${names} exceeds the cost limit through ${nodes}, and stays below it through none`;
   if (group.length === 1) return `probed directly, ${names} fails through ${nodes} and completes through none (${codes})`;
-  return `every probed provider of ${isUsers ? 'a user' : 'providers.json'} fails alike through ${nodes}: ${names} (${codes})`;
+  return `every probed provider of ${isUserOwned ? 'a user' : 'providers.json'} fails alike through ${nodes}: ${names} (${codes})`;
 }
 
 const listFact = (label: string, items: readonly string[]): readonly string[] =>
@@ -98,54 +106,59 @@ const listFact = (label: string, items: readonly string[]): readonly string[] =>
 export function failingProviders(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
   const { calls, kind } = failureOf(view, group);
-  const covered = kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
-  const isSpared = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
-  const direct = providers.flatMap((provider) => routesNaming(view, provider));
-  const indirect = routesOver(view, providers).filter((route) => !direct.includes(route));
-  const dead = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirect.includes(route)) : [];
+  const rotationsHaveSubstitute =
+    kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
+  const routesSurvive = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
+  const directRoutes = providers.flatMap((provider) => routesNaming(view, provider));
+  const indirectRoutes = routesOver(view, providers).filter((route) => !directRoutes.includes(route));
+  const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
+  // The evidence quotes the error responses of the failed test cases, or else those of the direct calls.
   const errorsOfCases = errorsInTheirWords(view, explains.filter(failed));
   const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${inTheirWords(calls)}`];
-  const cooling = unique(group.flatMap((standing) => standing.cooling));
+  const cooling = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
-  const isOneWitness = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || nodesOf(view).length === 1);
+  // If the failure was seen through only one node, that node's link to the provider is an alternative suspect (`rivals`).
+  const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || nodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
   return makeClaim('provider', {
-    finding: findingFor(kind, covered || isSpared, direct.length > 0),
-    isHarmless: isSpared,
+    finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0),
+    isHarmless: routesSurvive,
     suspects,
     facts: [
-      ...listFact('declared routes that have no working provider left', dead),
+      ...listFact('declared routes that have no working provider left', deadRoutes),
       probesFact(group, kind),
       ...(kind.isEmpty ? [`${plural(calls.length, 'response')} had status 200 and no text, no tool call and no reason for that`] : errors),
       ...(kind.cause === 'model' || kind.cause === 'not-found' ? listFact('requested', modelsOf(calls)) : []),
       ...(cooling.length > 0 ? [`${cooling.join(', ')}: in cooldown`] : []),
-      ...(covered ? ['every rotation over it has another member that works'] : []),
-      ...listFact('declared routes that call it directly', direct),
-      ...listFact('declared routes that may reach it', indirect),
+      ...(rotationsHaveSubstitute ? ['every rotation over it has another member that works'] : []),
+      ...listFact('declared routes that call it directly', directRoutes),
+      ...listFact('declared routes that may reach it', indirectRoutes),
     ],
     explains,
-    ...(isOneWitness ? { attribution: 'aliased' as const, rivals: [[nodeSuspect(node), ...suspects]] } : {}),
+    ...(isSeenOnOneNode ? { attribution: 'aliased' as const, rivals: [[nodeSuspect(node), ...suspects]] } : {}),
   });
 }
 
 /**
- * Puts the failing providers into one group for each cause. If all shared providers fail alike, or all providers of users, that is one cause.
- * If both kinds fail, `every-chat-fails` says so.
+ * Groups the failing providers by cause. All shared providers form one group if they fail in the same way, and so do all providers of users.
+ * Every other provider is a group of its own. If no provider works at all, the rule `every-chat-fails` reports the common cause.
  */
 export function groupsByCause(
   view: RunView,
   down: readonly ProviderStatus[],
   all: readonly ProviderStatus[],
 ): readonly (readonly ProviderStatus[])[] {
-  const isUsers = ({ provider }: ProviderStatus): boolean => isUsersProvider(view, provider);
-  const working = all.filter((standing) => standing.working.length > 0);
+  const isUserOwned = ({ provider }: ProviderStatus): boolean => isUsersProvider(view, provider);
+  const working = all.filter((status) => status.working.length > 0);
   const haveOneCause = (providers: readonly ProviderStatus[]): boolean => {
-    const kinds = providers.map((standing) => failureOf(view, [standing]).kind);
+    const kinds = providers.map((status) => failureOf(view, [status]).kind);
     return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
   };
-  if (working.length === 0) return down.map((standing) => [standing]);
-  const withoutWorkingPeer = down.filter((standing) => !working.some((other) => isUsers(other) === isUsers(standing)));
-  const common = withoutWorkingPeer.length > 1 && haveOneCause(withoutWorkingPeer) ? withoutWorkingPeer : [];
-  return [...(common.length > 0 ? [common] : []), ...down.filter((standing) => !common.includes(standing)).map((standing) => [standing])];
+  if (working.length === 0) return down.map((status) => [status]);
+  const hasWorkingPeer = (status: ProviderStatus): boolean => working.some((other) => isUserOwned(other) === isUserOwned(status));
+  const withoutWorkingPeer = down.filter((status) => !hasWorkingPeer(status));
+  const commonGroup = withoutWorkingPeer.length > 1 && haveOneCause(withoutWorkingPeer) ? withoutWorkingPeer : [];
+  const singleGroups = down.filter((status) => !commonGroup.includes(status)).map((status) => [status]);
+  return commonGroup.length > 0 ? [commonGroup, ...singleGroups] : singleGroups;
 }

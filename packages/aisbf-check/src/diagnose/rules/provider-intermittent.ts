@@ -15,7 +15,11 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-/** Only a provider sends these words. A proxy between one node and the provider does not. */
+// This rule returns a claim (a proposed finding) for a provider that fails only some calls. A series holds all requests to one component in
+// order. Each exchange in it has the interpreted response in `reading`, or the network error in `lost`. A control is a test chat over
+// exactly one provider. A link is the connection from one node to the provider.
+
+/** Only a provider sends such an error message. A proxy between one node and the provider does not. */
 const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
@@ -32,7 +36,7 @@ const failedOverOn = (view: RunView, provider: string): readonly string[] =>
     ),
   );
 
-/** The number of later completions through other nodes that clear the provider. An error status needs more than a failed connection. */
+/** The provider is cleared after this many later completions through other nodes: 12 after an error status, 3 after a failed connection. */
 const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
 
 /** True if all unanswered requests of the call's node may have gone to this provider. Only then does a hanging call count against it. */
@@ -41,13 +45,16 @@ const hangsAlone = (view: RunView, call: Exchange, provider: string): boolean =>
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
 
-/** The OpenAI client in a node waits at least this long before a retry (docs/internals/aisbf 8). */
+/** The OpenAI client in a node waits at least this long before a retry. See this section of the measured notes: docs/internals/aisbf 8. */
 const BACKOFF_MS = 350;
 
 /** A node retries plain calls, but not streams. So if a stream failed, slow completions may hide the same failure behind a retry. */
 function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
-  const times = later.flatMap(({ request, tookMs }) => (request.chat?.variant?.startsWith('control') ? tookMs : []));
-  return failure.request.chat?.stream === true && times.filter((ms) => ms >= Math.min(...times) + BACKOFF_MS).length > 1;
+  const controls = later.filter(({ request }) => request.chat?.variant?.startsWith('control'));
+  const durationsMs = controls.map(({ tookMs }) => tookMs);
+  const fastestMs = Math.min(...durationsMs);
+  const slowCompletions = durationsMs.filter((ms) => ms >= fastestMs + BACKOFF_MS).length;
+  return failure.request.chat?.stream === true && slowCompletions > 1;
 }
 
 function claimFor(view: RunView, provider: string): readonly Claim[] {
@@ -56,15 +63,18 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
     .flatMap(({ exchange }) => exchange ?? [])
     .filter((call) => !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || hangsAlone(view, call, provider)));
   const [completed, failures] = partition(calls, isCompleted);
-  const [first] = failures;
-  if (first === undefined || completed.length === 0) return [];
-  const failing = unique([...nodesIn(failures), ...failedOverOn(view, provider)]);
-  const isMixed = failing.some((node) => nodesIn(completed).includes(node));
-  const hasReplied = failures.every((one) => providerStatusOf(one) >= 500 || providerStatusOf(one) === 429);
+  const [firstFailure] = failures;
+  if (firstFailure === undefined || completed.length === 0) return [];
+  const failingNodes = unique([...nodesIn(failures), ...failedOverOn(view, provider)]);
+  const alsoCompletesOnFailingNode = failingNodes.some((node) => nodesIn(completed).includes(node));
+  const providerReturnedErrors = failures.every((call) => providerStatusOf(call) >= 500 || providerStatusOf(call) === 429);
   const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
-  // A single sign also fits a fault in one node's link or key. A known cause, such as a rejected key, is not intermittent.
-  const isSure = [failing.length > 1, isMixed, hasReplied, isOverloaded].filter(Boolean).length >= 2;
-  if (!(isSure || isMixed) || causeIn(failures) !== undefined) return [];
+  // Each sign points to the provider. A single one also fits a fault in one node's link or key, so two are needed.
+  const signs = [failingNodes.length > 1, alsoCompletesOnFailingNode, providerReturnedErrors, isOverloaded];
+  const isSure = signs.filter(Boolean).length >= 2;
+  if (!isSure && !alsoCompletesOnFailingNode) return [];
+  // A known cause, such as a rejected key, is not intermittent.
+  if (causeIn(failures) !== undefined) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
     (testCase) =>
       !failed(testCase) ||
@@ -72,42 +82,54 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       failedWith(testCase, 'all-providers-failed') ||
       failures.some(({ request }) => testCase.verdict.evidence.includes(request.key)),
   );
-  const isOnce = failures.length === 1 && failing.length === 1 && explains.filter(failed).length <= 1;
-  const later = completed.filter((call) => call.fromMs > first.fromMs && !failing.includes(nodesIn([call])[0] ?? ''));
+  const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(failed).length <= 1;
+  const laterCompletions = completed.filter(
+    (call) => call.fromMs > firstFailure.fromMs && !failingNodes.includes(nodesIn([call])[0] ?? ''),
+  );
   const isProviderCleared =
-    later.length >= MIN_LATER_COMPLETIONS[hasReplied ? 'afterStatus' : 'afterNoReply'] && !mayBeRetried(first, later);
-  const [node] = failing.length === 1 && !isOverloaded && isProviderCleared ? failing : [];
+    laterCompletions.length >= MIN_LATER_COMPLETIONS[providerReturnedErrors ? 'afterStatus' : 'afterNoReply'] &&
+    !mayBeRetried(firstFailure, laterCompletions);
+  // `node` is set if the link of that one node is the more likely cause.
+  const [node] = failingNodes.length === 1 && !isOverloaded && isProviderCleared ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
-  const link = [...failing.map(nodeSuspect), ...providerOnly];
-  const variant = isOnce ? 'once' : series && patternOfSeries(series)?.pattern === 'stopped' ? 'stopped' : undefined;
+  const link = [...failingNodes.map(nodeSuspect), ...providerOnly];
+  const hasStopped = series !== undefined && patternOfSeries(series)?.pattern === 'stopped';
+  const repeatedVariant = hasStopped ? 'stopped' : undefined;
+  const variant = failedOnlyOnce ? 'once' : repeatedVariant;
+  const isCertain = isSure && node === undefined;
+  const alternativeSuspects = node === undefined ? link : providerOnly;
   return [
     makeClaim('provider-intermittent', {
       finding:
         node === undefined
           ? { id: 'provider-intermittent', variant }
-          : { id: 'provider-intermittent', variant: isOnce ? 'once-on-a-link' : 'link', values: { node, provider } },
+          : { id: 'provider-intermittent', variant: failedOnlyOnce ? 'once-on-a-link' : 'link', values: { node, provider } },
       isHarmless: routesSurviveWithout(view, provider, new Set()),
       suspects: node === undefined ? providerOnly : link,
       facts: [
-        `${failures.length} of ${calls.length} direct calls failed, the first with "${first.lost ?? first.reading.meaning.detail}"`,
-        `${provider} failed through ${failing.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
+        `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost ?? firstFailure.reading.meaning.detail}"`,
+        `${provider} failed through ${failingNodes.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
         ...(node === undefined
           ? []
-          : [`${later.length} later calls through other nodes completed; ${node} got no more, to avoid a cooldown`]),
+          : [`${laterCompletions.length} later calls through other nodes completed; ${node} got no more, to avoid a cooldown`]),
       ],
-      next: probeChat(view, first.request),
+      next: probeChat(view, firstFailure.request),
       explains,
-      ...(isSure && node === undefined ? {} : { attribution: 'ambiguous', rivals: [node === undefined ? link : providerOnly] }),
+      ...(isCertain ? {} : { attribution: 'ambiguous', rivals: [alternativeSuspects] }),
       comparedWith: 'same-checks',
     }),
   ];
 }
 
-/** Proposes a finding for a provider that fails some calls. The run stops calling it through a node after 1 failure, so that failure alone does not blame the node. */
+/**
+ * Proposes a finding for a provider that fails some calls. After one failure, the run stops calling the provider through that node.
+ * So a node without later completions is not to blame for that reason alone.
+ */
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
-  propose: (view) =>
-    !view.cells.some(failed)
-      ? []
-      : unique(controlsOf(view).map(({ provider }) => provider)).flatMap((provider) => claimFor(view, provider)),
+  propose(view) {
+    if (!view.cells.some(failed)) return [];
+    const providers = unique(controlsOf(view).map(({ provider }) => provider));
+    return providers.flatMap((provider) => claimFor(view, provider));
+  },
 };

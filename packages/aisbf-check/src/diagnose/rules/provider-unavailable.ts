@@ -1,6 +1,6 @@
 import { saysDisabled, whyDisabled } from '../../checks/scenarios/disabled-providers.js';
 import { failed, failedWith, passed, plural, sameChatOnEachNode, text } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { probeChat } from '../describe/follow-up.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
@@ -10,28 +10,32 @@ import { routesNaming, routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
+// This rule returns a claim (a proposed finding) for a provider that is disabled or in cooldown on every node.
+// A control is a test chat over exactly one provider. `reading.meaning` is the interpretation of a node's response to a chat.
+
+/** @param broken all providers that complete no chat through any node */
+function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = callsTo(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
-  const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
+  const { by: disabledBy, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
   const routes = routesNaming(view, provider);
-  // The provider is disabled on every node. So if a rotation completes on one node, another member caused its skip on a different node.
-  const cells = casesExplainedByProvider(view, provider).filter(
-    (cell) => !(text(cell, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, cell).some(passed)),
-  );
+  // This provider is disabled on every node, so it cannot be why a chat was skipped on one node and completed on another.
+  const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
+    text(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(passed);
+  const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
   return [
     makeClaim('provider-unavailable', {
-      finding: { id: 'provider-unavailable', variant: by },
+      finding: { id: 'provider-unavailable', variant: disabledBy },
       isHarmless: routesSurviveWithout(view, provider, broken),
       suspects: [{ factor: 'provider', level: provider }],
       facts: [
-        `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${inTheirWords(refusals)}`,
+        `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${inTheirWords(refusals)}`,
         ...facts,
         ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
       ],
       next: probeChat(view, first.request),
-      explains: cells.filter((cell) => !failed(cell) || failedWith(cell, 'all-providers-failed')),
+      explains: affectedCases.filter((testCase) => !failed(testCase) || failedWith(testCase, 'all-providers-failed')),
     }),
   ];
 }
@@ -40,8 +44,9 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {
-    const idle = providerStatuses(controlsOf(view)).filter(({ working }) => working.length === 0);
-    const broken = new Set(idle.map(({ provider }) => provider));
-    return idle.filter(({ failing }) => failing.length === 0).flatMap((one) => claimFor(view, one, broken));
+    const neverWorking = providerStatuses(controlsOf(view)).filter(({ working }) => working.length === 0);
+    const broken = new Set(neverWorking.map(({ provider }) => provider));
+    const neverCalled = neverWorking.filter(({ failing }) => failing.length === 0);
+    return neverCalled.flatMap((status) => claimFor(view, status, broken));
   },
 };

@@ -10,6 +10,12 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProviders, groupsByCause } from './provider-failures.js';
 
+// This rule returns claims (proposed findings) for failing providers. A control is a test chat over exactly one provider through one node.
+// A `ProviderStatus` sums up a provider's controls: it lists the nodes through which they complete (`working`) and fail (`failing`).
+
+const failsEverywhere = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length === 0;
+const failsOnSomeNodes = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length > 0;
+
 const codeList = (codes: readonly string[]): string => unique(codes).join(', ');
 
 /** Limits the claim to the test cases that exceeded a cost limit. If a node also cannot reach the provider, the price does not explain that. */
@@ -19,31 +25,32 @@ function overpricedClaim(view: RunView, claim: Claim): Claim {
 }
 
 /** Builds the claim for a provider whose plain chats complete, but whose streams fail through every probed node. */
-function streamClaim(view: RunView, standing: ProviderStatus): Claim {
+function streamClaim(view: RunView, status: ProviderStatus): Claim {
   return makeClaim('provider', {
     finding: { id: 'provider-malformed-responses', variant: 'streams' },
-    suspects: [providerSuspect(standing.provider)],
+    suspects: [providerSuspect(status.provider)],
     facts: [
-      `streams of ${standing.provider} fail through ${plural(standing.failing.length, 'node')} and complete through none (${codeList(standing.codes)}); its plain chats complete`,
+      `streams of ${status.provider} fail through ${plural(status.failing.length, 'node')} and complete through none (${codeList(status.codes)}); its plain chats complete`,
     ],
-    explains: casesExplainedByProvider(view, standing.provider),
+    explains: casesExplainedByProvider(view, status.provider),
   });
 }
 
 /** Builds the claim for a provider that fails through this node and completes through others. */
-function linkClaim(view: RunView, standing: ProviderStatus, node: string): Claim {
+function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
   return makeClaim('provider', {
     finding: {
       id: 'node-cannot-reach-provider',
-      variant: standing.codes.every((code) => code === 'too-slow') ? 'slow' : undefined,
-      values: { node, provider: standing.provider },
+      variant: status.codes.every((code) => code === 'too-slow') ? 'slow' : undefined,
+      values: { node, provider: status.provider },
     },
-    suspects: [nodeSuspect(node), providerSuspect(standing.provider)],
+    suspects: [nodeSuspect(node), providerSuspect(status.provider)],
     facts: [
-      `${standing.provider} fails through ${node} (${codeList(standing.codes)}) and completes through ${standing.working.join(', ')}`,
-      ...errorsInTheirWords(view, casesExplainedByProvider(view, standing.provider, node).filter(failed)),
+      `${status.provider} fails through ${node} (${codeList(status.codes)}) and completes through ${status.working.join(', ')}`,
+      // These lines quote the error responses.
+      ...errorsInTheirWords(view, casesExplainedByProvider(view, status.provider, node).filter(failed)),
     ],
-    explains: casesExplainedByProvider(view, standing.provider, node),
+    explains: casesExplainedByProvider(view, status.provider, node),
   });
 }
 
@@ -51,20 +58,22 @@ function linkClaim(view: RunView, standing: ProviderStatus, node: string): Claim
 export const provider: Rule = {
   id: 'provider',
   propose(view) {
-    const sick = brokenNodes(view);
-    const { overpriced, reachability } = separateOverpriced(controlsOf(view).filter(({ node }) => !sick.has(node)));
-    const all = providerStatuses(reachability);
-    const down = all.filter((one) => one.failing.length > 0 && one.working.length === 0);
-    const broken = new Set(all.filter(({ working }) => working.length === 0).map((one) => one.provider));
-    const partlyFailing = all.filter((one) => one.failing.length > 0 && one.working.length > 0);
-    const streams = providerStatuses(streamControlsOf(view).filter((control) => !broken.has(control.provider)));
+    const faultyNodes = brokenNodes(view);
+    // In `reachability`, a chat that only exceeded its cost limit counts as a success.
+    const { overpriced, reachability } = separateOverpriced(controlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
+    const statuses = providerStatuses(reachability);
+    const down = statuses.filter(failsEverywhere);
+    const neverWorking = new Set(statuses.filter(({ working }) => working.length === 0).map((status) => status.provider));
+    const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !neverWorking.has(control.provider)));
     return [
-      ...streams.filter((one) => one.failing.length > 0 && one.working.length === 0).map((one) => streamClaim(view, one)),
-      ...groupsByCause(view, down, all).map((group) => failingProviders(view, group, broken)),
-      ...providerStatuses(overpriced).map((one) => overpricedClaim(view, failingProviders(view, [one], broken))),
-      ...partlyFailing.flatMap((one) =>
-        one.failing.filter((node) => !isOwnError(view, node, one.provider)).map((node) => linkClaim(view, one, node)),
-      ),
+      ...streamStatuses.filter(failsEverywhere).map((status) => streamClaim(view, status)),
+      ...groupsByCause(view, down, statuses).map((group) => failingProviders(view, group, neverWorking)),
+      ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProviders(view, [status], neverWorking))),
+      ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
+        // An error that the node itself caused says nothing about its link to the provider.
+        const nodes = status.failing.filter((node) => !isOwnError(view, node, status.provider));
+        return nodes.map((node) => linkClaim(view, status, node));
+      }),
     ];
   },
 };

@@ -20,6 +20,10 @@ import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// A node can stand still while it waits for a slow provider (a blocker), so that unrelated requests queue up. This rule returns a claim
+// (a proposed finding) that blames the provider for those requests. `view.seen` holds the observations: each is a request (`question`) with
+// its outcome and timing. `view.cells` holds the test cases.
+
 /** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
 const MAX_QUEUED_CALLS = 4;
 
@@ -35,8 +39,8 @@ const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'una
 
 const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answered';
 
-/** Returns a test for whether a late request stood in the queue of a node that waited for one of these providers. */
-function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late: HttpObservation) => boolean {
+/** Returns a predicate that is true if a late request was queued on a node that waited for one of these providers. */
+function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider[]): (late: HttpObservation) => boolean {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   const providers = blockers.map(({ provider }) => provider);
   const slowCalls = sent.filter(
@@ -45,38 +49,43 @@ function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late:
       question.chat !== undefined &&
       [question.factors.provider, ...(question.chat.providers ?? [])].some((id) => providers.includes(id ?? '')),
   );
-  // A node goes on waiting after the run has given up on a call. A call that is lost on one node only is that node's own failure.
+  // A node goes on waiting after the run has given up on a call, so such a call never ends. If calls got no response on only one node,
+  // that node itself failed, and they are ignored.
   const [answeredCalls, lostCalls] = partition(slowCalls, isAnswered);
   const unfinishedCalls = isOnSeveralNodes(view, lostCalls)
     ? lostCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
     : [];
   const ownCalls = [...answeredCalls, ...unfinishedCalls];
+  // A queued request overlaps the slow call, and ends at most `CATCH_UP_MS` after it.
   const waitedForOwnCall = (late: HttpObservation): boolean =>
     ownCalls.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
   // Applications call the provider too. Their calls show as standstills that no chat of this run explains, on more than one node.
-  const isSlowRoot = ({ question, durationMs }: HttpObservation): boolean =>
+  const isSlowRootPage = ({ question, durationMs }: HttpObservation): boolean =>
     question.path === view.ctx.contract.endpoints.root.path && durationMs >= SLOW_CHAT_MS;
   const otherStandstills = sent.filter(
-    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRoot(late)) && !waitedForOwnCall(late),
+    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRootPage(late)) && !waitedForOwnCall(late),
   );
   const hasOtherCallers = isOnSeveralNodes(view, otherStandstills);
   const callsMs = blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs));
-  const [shortestCallMs, longestCallMs] = [Math.min(...callsMs), Math.max(...callsMs)];
-  const quickPlaces = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(placeOf));
+  const shortestCallMs = Math.min(...callsMs);
+  const longestCallMs = Math.max(...callsMs);
+  // A target that never responded quickly is slow by itself, and not because of a queue.
+  const quickTargets = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(placeOf));
   // A provider that is never quicker than the blocker is slow by itself, whatever else its node waits for.
   const quickProviders = new Set(
     sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
   );
   const waitedForOtherCall = ({ question, durationMs }: HttpObservation): boolean =>
     hasOtherCallers && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
-  return (late) => quickPlaces.has(placeOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
+  return (late) => quickTargets.has(placeOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
-function describe({ provider, calls }: BlockingProvider): string {
+function describeBlocker({ provider, calls }: BlockingProvider): string {
   const standstills = calls.filter(showsStandstill);
   const shortestMs = Math.min(...calls.map(({ durationMs }) => durationMs));
+  // A side probe is a `GET /` that was sent during a slow chat, to see whether the whole node stood still.
   const longestWaitMs = Math.max(...standstills.map(({ sideProbe }) => sideProbe?.waitedMs ?? 0));
   return `every chat over ${provider} took ${seconds(shortestMs)} s or more; beside ${standstills.length} of them GET / waited up to ${seconds(longestWaitMs)} s`;
 }
@@ -86,29 +95,31 @@ function propose(view: RunView): readonly Claim[] {
   const blockers = delayed.length === 0 ? [] : blockingProviders(view);
   if (blockers.length === 0) return [];
   const providers = blockers.map(({ provider }) => provider);
-  const stoodInQueue = queueTest(view, blockers);
+  const stoodInQueue = createQueuePredicate(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
   const victims = delayed.filter((testCase) => {
     const late = observationsOf(testCase, view.seen).filter(
       (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
     );
-    return (
-      !reachesBlocker(testCase) && late.length > 0 && late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation))
-    );
+    if (reachesBlocker(testCase) || late.length === 0) return false;
+    return late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation));
   });
   if (victims.length === 0) return [];
-  const ownCases = providers.flatMap((provider) => casesExplainedByProvider(view, provider));
+  const blockerCases = providers.flatMap((provider) => casesExplainedByProvider(view, provider));
   return [
     makeClaim('queued-requests', {
       finding: { id: 'provider-slow', variant: 'blocks-nodes' },
-      // The diagnosis raises it to an error if a declared route failed.
+      // The finding starts as a warning. The diagnosis raises it to an error if a declared route failed.
       isHarmless: true,
-      suspects: providers.map((level) => ({ factor: 'provider', level })),
-      facts: [...blockers.map(describe), `${plural(victims.length, 'other test')} only waited in the queue of such a node`],
-      explains: [...ownCases.filter((testCase) => testCase.verdict.status !== 'fail'), ...delayed.filter(reachesBlocker), ...victims],
+      suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
+      facts: [...blockers.map(describeBlocker), `${plural(victims.length, 'other test')} only waited in the queue of such a node`],
+      explains: [...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'), ...delayed.filter(reachesBlocker), ...victims],
     }),
   ];
 }
 
-/** Finds requests that were late only because their node stood still for a slow provider (docs/internals/aisbf 12.B 11). */
+/**
+ * Finds requests that were late only because their node stood still for a slow provider. `isExclusive` hides them from all other rules.
+ * See this section and item of the measured notes: docs/internals/aisbf 12.B 11.
+ */
 export const queuedRequests: Rule = { id: 'queued-requests', isExclusive: true, propose };

@@ -14,23 +14,27 @@ import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule returns claims (proposed findings) for known defects of an AISBF release. The contract describes how that release behaves, and
+// its `quirks` name the defects. `reading` is the interpretation of a response, and `testCase.cell.route` the route that a test case called.
+
 const RULE = 'release-defects';
 
-/** Python's error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
+/** The Python error in the code that streams from Ollama. See this section and item of the measured notes: docs/internals/aisbf 12.B 10. */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
 
 /** Returns the type of each provider on which all nodes that list it agree. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
   const { contract } = view.ctx;
   const listed = nodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
-  return new Map(
-    [...groupedBy(listed, ([provider]) => provider)].flatMap(([provider, entries]) => {
-      const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
-      return type === undefined || otherType !== undefined ? [] : [[provider, type] as const];
-    }),
-  );
+  const types = new Map<string, string>();
+  for (const [provider, entries] of groupedBy(listed, ([id]) => id)) {
+    const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
+    if (type !== undefined && otherType === undefined) types.set(provider, type);
+  }
+  return types;
 }
 
+/** Reports providers of a type over which this release cannot complete any chat. */
 function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { contract } = view.ctx;
   const showsDefect = (provider: string): boolean => {
@@ -50,7 +54,7 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
     makeClaim(RULE, {
       finding: { id: 'release-defect', values: { release: contract.release, types: briefly(brokenTypes) } },
       isHarmless: providers.every((provider) => routesSurviveWithout(view, provider, new Set(providers))),
-      suspects: providers.map((level) => ({ factor: 'provider', level })),
+      suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [
         `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
         `responses: ${inTheirWords(errors)}`,
@@ -61,6 +65,7 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
   ];
 }
 
+/** Reports users' own rotations and autoselects, if this release fails them with an internal error. */
 function brokenUserRoutes(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const isBrokenKind = (testCase: JudgedCase): boolean =>
@@ -73,13 +78,14 @@ function brokenUserRoutes(view: RunView): readonly Claim[] {
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
-      suspects: routes.map((level) => ({ factor: 'route', level })),
+      suspects: routes.map((route) => ({ factor: 'route', level: route })),
       facts: [`responses: ${inTheirWords(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
       explains: [...errors, ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlocked(testCase))],
     }),
   ];
 }
 
+/** Reports streams from Ollama providers that failed with the known Python error. */
 function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   if (!quirks.has('ollama-streams-harm')) return [];
@@ -92,7 +98,7 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'ollama-streams', values: { release } },
-      suspects: providers.map((level) => ({ factor: 'provider', level })),
+      suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [
         `${plural(failures.length, 'stream')} failed with "${OLLAMA_STREAM_ERROR}", which puts the provider into cooldown on all nodes`,
       ],
@@ -101,6 +107,7 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
   ];
 }
 
+/** Reports POST endpoints that this release is known to fail with status 500. */
 function brokenEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const failures = view.cells.filter(failed).flatMap((testCase) => {
@@ -112,20 +119,20 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
   // A node that serves the same path shows that the release is not the cause.
   const isServed = (path: string): boolean =>
     nodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
-  const shown = failures.filter(({ exchange }) => !isServed(exchange.request.path));
-  if (shown.length === 0) return [];
-  const paths = unique(shown.map(({ exchange }) => exchange.request.path));
+  const confirmed = failures.filter(({ exchange }) => !isServed(exchange.request.path));
+  if (confirmed.length === 0) return [];
+  const paths = unique(confirmed.map(({ exchange }) => exchange.request.path));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'endpoints', values: { release } },
       suspects: [],
-      facts: [`responses to POST ${paths.join(', ')}: ${inTheirWords(shown.map(({ exchange }) => exchange))}`],
-      explains: shown.map(({ testCase }) => testCase),
+      facts: [`responses to POST ${paths.join(', ')}: ${inTheirWords(confirmed.map(({ exchange }) => exchange))}`],
+      explains: confirmed.map(({ testCase }) => testCase),
     }),
   ];
 }
 
-/** Finds requests that failed exactly as a measured defect of the nodes' release makes them fail. */
+/** Finds requests that failed in exactly the way of a known defect. `isExclusive` hides those failures from all other rules. */
 export const releaseDefects: Rule = {
   id: RULE,
   isExclusive: true,

@@ -9,18 +9,20 @@ import { unreachableNodes } from '../facts/node-states.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-/** Returns the release that a node reports, if it is older than every supported release. Otherwise the list is empty. */
+/** Returns the unsupported old releases that a node's version endpoint reports. The list is empty if the node runs a supported release. */
 function oldReleaseOf(view: RunView, node: string): readonly string[] {
   return exchangesWith(view, node).flatMap(({ request, http }) => {
     if (request.path !== view.ctx.contract.endpoints.version.path) return [];
-    if (lacksVersion(responseView(http))) return WITHOUT_VERSION;
+    // The oldest releases report no version at all. `WITHOUT_VERSION` is the label for them.
+    if (lacksVersion(responseView(http))) return [WITHOUT_VERSION];
     const version = versionSchema.safeParse(responseView(http).json).data?.version;
-    return version !== undefined && isBefore(version, OLDEST_RELEASE) ? version : [];
+    return version !== undefined && isBefore(version, OLDEST_RELEASE) ? [version] : [];
   });
 }
 
 /** True if the test case failed because a path, table or column is missing, as it would be in an older release. */
 function needsLaterRelease(testCase: JudgedCase): boolean {
+  // `basis` describes the deciding response: which component sent it (`author`), and its status.
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
   return (
     failedWith(testCase, 'schema-incomplete') ||
@@ -32,11 +34,15 @@ function needsLaterRelease(testCase: JudgedCase): boolean {
 export const releaseTooOld: Rule = {
   id: 'release-too-old',
   propose(view) {
+    // The `playbook` contract describes documented behaviour, and no particular release.
     if (view.ctx.contract.id === 'playbook') return [];
-    const releases = nodesOf(view).flatMap((node) => (unreachableNodes(view).has(node) ? [] : [oldReleaseOf(view, node)]));
+    const respondingNodes = nodesOf(view).filter((node) => !unreachableNodes(view).has(node));
+    const releases = respondingNodes.map((node) => oldReleaseOf(view, node));
     const [release] = releases.flat();
-    if (release === undefined || releases.some(({ length }) => length === 0)) return [];
-    const explains = view.cells.filter(needsLaterRelease);
+    const isEveryNodeOld = releases.every((oldReleases) => oldReleases.length > 0);
+    if (release === undefined || !isEveryNodeOld) return [];
+    const { cells: testCases } = view;
+    const explains = testCases.filter(needsLaterRelease);
     const claim = makeClaim('release-too-old', {
       finding: { id: 'release-too-old', values: { release, oldest: OLDEST_RELEASE, newest: NEWEST_RELEASE } },
       suspects: [{ factor: 'setting', level: 'release' }],
@@ -45,6 +51,7 @@ export const releaseTooOld: Rule = {
       ],
       explains,
     });
+    // `standsAlone` reports the proposed finding (the claim) even if no test case failed.
     return [{ ...claim, standsAlone: true }];
   },
 };

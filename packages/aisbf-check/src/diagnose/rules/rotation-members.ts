@@ -7,8 +7,11 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-const names = (all: readonly string[]): string => all.join(', ');
-const membersOf = (testCase: JudgedCase): readonly string[] => texts(testCase, 'failedProviders');
+// A rotation tries its member providers in turn. If all fail, its error response names them. This rule turns those names into a claim
+// (a proposed finding). A control is a direct test chat over one provider. `testCase.cell` holds the node and route of a test case.
+
+const commaList = (all: readonly string[]): string => all.join(', ');
+const failedMembersOf = (testCase: JudgedCase): readonly string[] => texts(testCase, 'failedProviders');
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
 function exhaustedRotations(view: RunView): readonly JudgedCase[] {
@@ -16,15 +19,15 @@ function exhaustedRotations(view: RunView): readonly JudgedCase[] {
   return directChats(view).filter(
     (testCase) =>
       failedWith(testCase, 'all-providers-failed') &&
-      membersOf(testCase).length > 0 &&
-      !membersOf(testCase).some((member) => probed.has(member)),
+      failedMembersOf(testCase).length > 0 &&
+      !failedMembersOf(testCase).some((member) => probed.has(member)),
   );
 }
 
 /** Returns the members that every response names as failed. If there are none, it returns all members that any response names. */
 function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
-  const all = unique(cases.flatMap(membersOf));
-  const common = all.filter((member) => cases.every((testCase) => membersOf(testCase).includes(member)));
+  const all = unique(cases.flatMap(failedMembersOf));
+  const common = all.filter((member) => cases.every((testCase) => failedMembersOf(testCase).includes(member)));
   return common.length > 0 ? common : all;
 }
 
@@ -38,27 +41,28 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     const skipped = texts(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
-  const stopped = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
+  const stoppedRoutes = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
   const skippedChats = casesOf(view, 'route-matrix').filter(
-    (testCase) => stopped.includes(testCase.cell.route ?? '') && isBlocked(testCase),
+    (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlocked(testCase),
   );
   return makeClaim('rotation-members', {
     finding:
       nodes.length > 1
         ? { id: 'provider-down', variant: 'named-by-rotations', values: { count: nodes.length, node } }
         : { id: 'provider-down', variant: 'named-by-one-node', values: { node } },
-    suspects: suspects.map((level): Suspect => ({ factor: 'provider', level })),
+    suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
-      `the responses of ${names(nodes)} to ${names(routes)} name ${names(suspects)} as failed, and no member that completed`,
-      ...(cooling.length > 0 ? [`${names(unique(cooling.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
+      `the responses of ${commaList(nodes)} to ${commaList(routes)} name ${commaList(suspects)} as failed, and no member that completed`,
+      ...(cooling.length > 0 ? [`${commaList(unique(cooling.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
       ...(skippedChats.length > 0
-        ? [`${plural(skippedChats.length, 'further chat')} over ${names(stopped)} skipped, to protect the providers`]
+        ? [`${plural(skippedChats.length, 'further chat')} over ${commaList(stoppedRoutes)} skipped, to protect the providers`]
         : []),
       ...unique(cases.flatMap((testCase) => text(testCase, 'lastError') ?? [])).map(
-        (words) => `last error that the node reported: ${words}`,
+        (message) => `last error that the node reported: ${message}`,
       ),
     ],
     explains: [...cases, ...cooling, ...skippedChats],
+    // If only one node reported the failure, that node is an alternative suspect (`rivals`).
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
   });
 }
@@ -68,9 +72,10 @@ export const rotationMembers: Rule = {
   id: 'rotation-members',
   propose(view) {
     const cases = exhaustedRotations(view);
-    const workingProviders = new Set(
-      view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? (text(testCase, 'servedProvider') ?? []) : [])),
-    );
-    return cases.length === 0 || suspectsOf(cases).some((provider) => workingProviders.has(provider)) ? [] : [claimFor(view, cases)];
+    if (cases.length === 0) return [];
+    const passedCases = view.cells.filter(({ verdict }) => verdict.status === 'pass');
+    const workingProviders = new Set(passedCases.map((testCase) => text(testCase, 'servedProvider')));
+    const isAnySuspectWorking = suspectsOf(cases).some((provider) => workingProviders.has(provider));
+    return isAnySuspectWorking ? [] : [claimFor(view, cases)];
   },
 };

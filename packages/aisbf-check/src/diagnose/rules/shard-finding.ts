@@ -6,28 +6,32 @@ import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
 
-const findingFor = ({ index, of }: Shard, count: number): NamedFinding => {
-  const values = { shard: `${index} of ${of}` };
-  return count === 1
+function findingFor({ index, of: shardCount }: Shard, failureCount: number): NamedFinding {
+  const values = { shard: `${index} of ${shardCount}` };
+  return failureCount === 1
     ? { id: 'shard-fails', variant: 'one-failure', values }
-    : { id: 'shard-fails', variant: undefined, values: { ...values, count } };
-};
+    : { id: 'shard-fails', variant: undefined, values: { ...values, count: failureCount } };
+}
 
 /**
- * Diagnoses one shard of a run. It reports only that tests fail, because finding the cause takes a comparison with the test cases of the
- * other shards.
+ * Diagnoses one shard, which is the share of a run's test cases that one job executed. The finding says only that tests fail, and names no
+ * suspects (`culprits`), because finding the cause takes a comparison with the other shards.
  */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
-  const failures = view.cells.filter(failed);
+  const { cells: testCases } = view;
+  const failures = testCases.filter(failed);
   if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
-  const codes = unique(failures.map(({ verdict }) => verdict.code));
+  const codes = failures.map(({ verdict: result }) => result.code);
+  const codeCounts = unique(codes).map((code) => `${codes.filter((other) => other === code).length} x ${code}`);
+  const noSuspects: Finding['culprits'] = [];
   const finding: Finding = {
-    ...describeFinding(findingFor(shard, failures.length), []),
-    culprits: [],
+    ...describeFinding(findingFor(shard, failures.length), noSuspects),
+    culprits: noSuspects,
     evidence: {
-      inside: { failed: failures.length, of: view.cells.length },
+      // Without suspects there is no control group (`outside`), so all test cases count as `inside`.
+      inside: { failed: failures.length, of: testCases.length },
       outside: { failed: 0, of: 0 },
-      facts: [codes.map((code) => `${failures.filter(({ verdict }) => verdict.code === code).length} x ${code}`).join(', ')],
+      facts: [codeCounts.join(', ')],
     },
     next: 'aisbf-check merge RECORD...',
     checks: unique(failures.map(({ cell }) => cell.check)),
@@ -35,6 +39,6 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
     rivals: [],
     waived: null,
   };
-  const cells = view.cells.filter(didNotPass).map(({ id }) => id);
-  return { findings: [finding], explained: new Set(cells), causes: [{ finding, cells }] };
+  const explainedIds = testCases.filter(didNotPass).map(({ id }) => id);
+  return { findings: [finding], explained: new Set(explainedIds), causes: [{ finding, cells: explainedIds }] };
 }

@@ -15,36 +15,43 @@ import { isSkippedForProvider, mustHaveResult, routesOver } from '../policy/decl
 import type { Claim } from '../rule.js';
 import { specCases } from '../specs/spec-cases.js';
 
-/** A chat that the node rejects before it calls the provider skips no route. */
-function mayHaveHarmed(call: Exchange): boolean {
-  return call.http === undefined ? call.lost !== 'observer' : call.reading.meaning.reachedProvider && !isCompleted(call);
+// Before the run tests a route, it sends a direct chat over each of the route's providers. If that chat fails, the route is skipped, so
+// that the provider is not put into cooldown. This file returns the claims (proposed findings) that explain such skipped routes.
+
+/** True if the call may have failed at the provider. `lost` is the network error of a call without a response. */
+function mayHaveFailedAtProvider(call: Exchange): boolean {
+  // The error `observer` means that this machine failed to send the request.
+  if (call.http === undefined) return call.lost !== 'observer';
+  return call.reading.meaning.reachedProvider && !isCompleted(call);
 }
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
 
+function describeNodes(view: RunView, nodes: readonly string[]): string {
+  if (nodes.length === 1) return nodes.join();
+  if (nodes.length > 1 && nodes.length === nodesOf(view).length) return 'every node';
+  return plural(nodes.length, 'node');
+}
+
+/** @param broken all providers whose direct chats failed */
 function claimFor(view: RunView, provider: string, calls: readonly Exchange[], broken: ReadonlySet<string>): Claim {
-  const failures = calls.filter(mayHaveHarmed);
+  const failures = calls.filter(mayHaveFailedAtProvider);
   const nodes = nodesIn(failures);
   const workingNodes = nodesIn(calls.filter(isCompleted));
-  const lost = failures.flatMap((failure) => failure.lost ?? []);
+  const networkErrors = failures.flatMap((failure) => failure.lost ?? []);
   const [first] = failures;
   const routes = routesOver(view, [provider]);
-  const specs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
-  const where =
-    nodes.length > 1 && nodes.length === nodesOf(view).length
-      ? 'every node'
-      : nodes.length === 1
-        ? nodes.join()
-        : plural(nodes.length, 'node');
+  // Specs are the tests that the user wrote.
+  const skippedSpecs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
+  const specsHaveOtherProviders = skippedSpecs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id)));
   return makeClaim('skipped-routes', {
-    finding: { id: 'provider-probe-fails', values: { where } },
-    isHarmless:
-      routesSurviveWithout(view, provider, broken) && specs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id))),
+    finding: { id: 'provider-probe-fails', values: { where: describeNodes(view, nodes) } },
+    isHarmless: routesSurviveWithout(view, provider, broken) && specsHaveOtherProviders,
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
       `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
-      ...(lost.length < failures.length ? [`responses: ${inTheirWords(failures.filter(hasResponse))}`] : []),
-      ...(lost.length > 0 ? [`${lost.length} got no response (${unique(lost).join(', ')})`] : []),
+      ...(networkErrors.length < failures.length ? [`responses: ${inTheirWords(failures.filter(hasResponse))}`] : []),
+      ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${unique(networkErrors).join(', ')})`] : []),
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],
@@ -54,20 +61,21 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
 }
 
 /**
- * A route is skipped after a direct chat over one of its providers has failed. That chat is no test case, so no rule may have named it.
- * This function makes it a finding.
+ * Returns a claim for each provider whose failed direct chat caused routes to be skipped. That chat is not a test case, so the other rules
+ * may have missed it.
+ * @param explained returns the ids of the test cases that other claims already explain
  */
 export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlySet<CaseId>): readonly Claim[] {
   const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
   if (skipped.length === 0) return [];
-  const known = explained();
-  const providers = new Set(skipped.filter(({ id }) => !known.has(id)).flatMap(providersOf));
+  const explainedIds = explained();
+  const providers = new Set(skipped.filter(({ id }) => !explainedIds.has(id)).flatMap(providersOf));
   // A node that fails over every provider has its own finding, and says nothing about any of them.
   const direct = sentIn(view).filter(
     ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !failingNodes(view).has(to.id),
   );
   const failing = [...groupedBy(direct, ({ request }) => request.factors.provider)].filter(
-    ([provider, calls]) => providers.has(provider) && calls.some(mayHaveHarmed),
+    ([provider, calls]) => providers.has(provider) && calls.some(mayHaveFailedAtProvider),
   );
   const broken = new Set(failing.map(([provider]) => provider));
   return failing.map(([provider, calls]) => claimFor(view, provider, calls, broken));

@@ -6,6 +6,9 @@ import { everything } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
+// This rule returns a claim (a proposed finding) if the whole cluster falls silent during a run. `view.seen` holds the observations: each is
+// a request (`question`) with its outcome, which is `answered`, `unanswered` or `withheld` (not sent). `view.cells` holds the test cases.
+
 /** Fewer unanswered requests may all belong to one short outage that had not ended yet. */
 const MIN_UNANSWERED_REQUESTS = 20;
 /** Requests run concurrently, so the last responses and the first lost requests may overlap by this much. */
@@ -14,7 +17,9 @@ const OVERLAP_MS = 1000;
 interface Silence {
   /** The requests that were sent after the last one that got a response. */
   readonly after: readonly Observation[];
+  /** When the last request that got a response was sent, in milliseconds since the run began. */
   readonly sinceMs: number;
+  /** The number of responses before the silence. */
   readonly responses: number;
 }
 
@@ -30,21 +35,20 @@ function silenceOf(view: RunView): Silence | undefined {
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
   const sinceMs = responses.reduce((last, { atMs }) => Math.max(last, atMs), 0);
   const after = sent.filter(({ atMs }) => atMs > sinceMs);
-  if (
-    after.length < MIN_UNANSWERED_REQUESTS ||
-    sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS)
-  )
-    return undefined;
+  if (after.length < MIN_UNANSWERED_REQUESTS) return undefined;
+  const lostRequestsEarlier = sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS);
+  if (lostRequestsEarlier) return undefined;
   const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => nodesOf(view).every((node) => nodes.has(node)));
   return coversEveryNode ? { after, sinceMs, responses: responses.length } : undefined;
 }
 
-/** Returns the stores that still responded after that moment. Any such response shows that this machine's network works. */
+/** Returns the stores that still responded after `sinceMs`. Any such response shows that this machine's network works. */
 const storesAfter = (view: RunView, sinceMs: number): readonly string[] =>
   unique(
     [...view.seen.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
       if (atMs <= sinceMs || outcome.kind !== 'answered') return [];
-      return kind === 'sql' ? ['MySQL'] : kind === 'redis' ? ['Redis'] : [];
+      if (kind === 'sql') return ['MySQL'];
+      return kind === 'redis' ? ['Redis'] : [];
     }),
   );
 
@@ -52,7 +56,7 @@ const storesAfter = (view: RunView, sinceMs: number): readonly string[] =>
 export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
-    // Released nodes respond to no request while they wait for a store, so an unreachable store explains the silence.
+    // An AISBF node responds to no request while it waits for MySQL or Redis, so an unreachable store explains the silence.
     if (nodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
@@ -71,6 +75,7 @@ export const stoppedResponding: Rule = {
           `${plural(responses, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${after.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
+        // `withoutPeers` adds the comparisons that had no other node left to compare with.
         explains: [...view.cells.filter(isEffect), ...withoutPeers(view)],
         comparedWith: 'same-checks',
       }),

@@ -6,8 +6,11 @@ import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-/** A member may be another rotation or an autoselect. */
-const NESTED = ['rotation', 'rotations', 'autoselect', 'autoselections'];
+// A rotation spreads chats over its member providers, and an autoselect may pick a rotation. This rule returns claims (proposed findings)
+// for rotations with a member that does not exist. `view.cells` holds the test cases, and `testCase.cell.route` the route of each.
+
+/** A member with one of these provider names refers to another rotation or to an autoselect. */
+const RESERVED_PROVIDER_NAMES = ['rotation', 'rotations', 'autoselect', 'autoselections'];
 
 /** A rotation with members that no node has. `isEmpty` is true if it has no other member. */
 interface BrokenRotation {
@@ -17,60 +20,72 @@ interface BrokenRotation {
 }
 
 function brokenRotations(view: RunView): readonly BrokenRotation[] {
-  const roots = nodeListings(view).flatMap(({ ids }) => ids ?? []);
-  if (roots.length === 0) return [];
-  const known = new Set([...NESTED, ...roots.flatMap((ids) => Object.values(ids).flat())]);
-  const all = nodeListings(view).flatMap(({ rotations }) => (rotations.size === 0 ? [] : [rotations]));
-  return [...(all[0]?.keys() ?? [])].flatMap((rotation) => {
-    const members = all.map((one) => (one.get(rotation) ?? []).map(({ provider }) => provider));
-    const missing = unique(members.flat()).filter((id) => !known.has(id) && members.every((own) => own.includes(id)));
-    return missing.length === 0 ? [] : { rotation, missing, isEmpty: !members.flat().some((id) => known.has(id)) };
+  // `ids` holds the names of the providers, rotations and autoselects that a node lists on its root page.
+  const idsOfNodes = nodeListings(view).flatMap(({ ids }) => ids ?? []);
+  if (idsOfNodes.length === 0) return [];
+  const knownIds = new Set([...RESERVED_PROVIDER_NAMES, ...idsOfNodes.flatMap((ids) => Object.values(ids).flat())]);
+  const rotationsOfNodes = nodeListings(view)
+    .map(({ rotations }) => rotations)
+    .filter(({ size }) => size > 0);
+  const rotationIds = [...(rotationsOfNodes[0]?.keys() ?? [])];
+  return rotationIds.flatMap((rotation) => {
+    const membersOnNodes = rotationsOfNodes.map((rotations) => (rotations.get(rotation) ?? []).map(({ provider }) => provider));
+    const allMembers = unique(membersOnNodes.flat());
+    const isMemberOnEveryNode = (id: string): boolean => membersOnNodes.every((members) => members.includes(id));
+    const missing = allMembers.filter((id) => !knownIds.has(id) && isMemberOnEveryNode(id));
+    if (missing.length === 0) return [];
+    return [{ rotation, missing, isEmpty: !allMembers.some((id) => knownIds.has(id)) }];
   });
 }
 
 /** A broken rotation with the declared routes that depend on it. */
-interface Affected extends BrokenRotation {
+interface AffectedRotation extends BrokenRotation {
   readonly routes: readonly string[];
   /** The routes that call the rotation itself, or else the autoselects over it. */
   readonly nearest: readonly string[];
 }
 
-function withRoutes(view: RunView, broken: BrokenRotation): Affected {
+function withRoutes(view: RunView, broken: BrokenRotation): AffectedRotation {
   const autoselects = nodeListings(view).map((listings) => listings.autoselects);
-  const routesWith = (kind: ConfigItem['kind'], has: (id: string) => boolean): readonly string[] =>
-    declaredItems(view).flatMap(({ route, item }) => (item.kind === kind && has(item.id) ? route : []));
+  const routesWith = (kind: ConfigItem['kind'], matchesId: (id: string) => boolean): readonly string[] =>
+    declaredItems(view)
+      .filter(({ item }) => item.kind === kind && matchesId(item.id))
+      .map(({ route }) => route);
   const direct = routesWith('rotation', (id) => id === broken.rotation);
   const indirect = routesWith('autoselect', (id) => autoselects.some((listed) => listed.get(id)?.rotations.includes(broken.rotation)));
   return { ...broken, routes: [...direct, ...indirect], nearest: direct.length > 0 ? direct : indirect };
 }
 
 /** Rotations that lack the same provider, or break the same route, make one finding. */
-function groupsOf(rotations: readonly Affected[]): readonly (readonly Affected[])[] {
-  const overlap = (a: Affected, b: Affected): boolean =>
+function groupsOf(rotations: readonly AffectedRotation[]): readonly (readonly AffectedRotation[])[] {
+  const overlap = (a: AffectedRotation, b: AffectedRotation): boolean =>
     intersection(a.missing, b.missing).length > 0 || intersection(a.nearest, b.nearest).length > 0;
-  return rotations.reduce<readonly (readonly Affected[])[]>((groups, rotation) => {
+  return rotations.reduce<readonly (readonly AffectedRotation[])[]>((groups, rotation) => {
     const [joined, others] = partition(groups, (group) => group.some((member) => overlap(member, rotation)));
     return [...others, [...joined.flat(), rotation]];
   }, []);
 }
 
-function claimFor(view: RunView, group: readonly Affected[]): Claim {
+function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
   const missing = unique(group.flatMap((rotation) => rotation.missing));
-  const direct = declaredItems(view).flatMap(({ route, item }) => (item.kind === 'provider' && missing.includes(item.id) ? route : []));
+  const direct = declaredItems(view)
+    .filter(({ item }) => item.kind === 'provider' && missing.includes(item.id))
+    .map(({ route }) => route);
   const emptied = group.filter(({ isEmpty }) => isEmpty);
-  const affected = [...direct, ...group.flatMap(({ routes }) => routes)];
-  const dead = [...direct, ...emptied.flatMap(({ routes }) => routes)];
+  const affectedRoutes = [...direct, ...group.flatMap(({ routes }) => routes)];
+  const deadRoutes = [...direct, ...emptied.flatMap(({ routes }) => routes)];
   const explains = view.cells.filter((testCase) => {
     const { route = '' } = testCase.cell;
-    return isBlocked(testCase) ? affected.includes(route) : dead.includes(route) && failed(testCase) && !hasCode(testCase, 'no-answer');
+    if (isBlocked(testCase)) return affectedRoutes.includes(route);
+    return deadRoutes.includes(route) && failed(testCase) && !hasCode(testCase, 'no-answer');
   });
   const claim = makeClaim('unknown-members', {
     finding: {
       id: 'rotation-names-unknown-provider',
       values: { rotations: group.map(({ rotation }) => rotation).join(', '), providers: missing.join(', ') },
     },
-    isHarmless: dead.length === 0,
-    suspects: unique([...group.flatMap(({ nearest }) => nearest), ...direct]).map((level) => ({ factor: 'route', level })),
+    isHarmless: deadRoutes.length === 0,
+    suspects: unique([...group.flatMap(({ nearest }) => nearest), ...direct]).map((route) => ({ factor: 'route', level: route })),
     facts: [
       ...(kindsThatNoNodeHas(view).includes('provider') ? ['no node lists any provider'] : []),
       ...(direct.length > 0 ? [`declared routes that call such a provider directly: ${direct.join(', ')}`] : []),
@@ -81,6 +96,7 @@ function claimFor(view: RunView, group: readonly Affected[]): Claim {
     ],
     explains,
   });
+  // `standsAlone` reports the finding even if no test case failed.
   return { ...claim, standsAlone: true };
 }
 

@@ -6,35 +6,39 @@ import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule returns a claim (a proposed finding) for each route whose responses do not meet the `expect` of the cluster file.
+// `view.cells` holds the test cases. Each has its route and identity in `cell`, and its result in `verdict`.
+
 const MAX_EXAMPLES = 2;
 
+/** The result's field `unmet` names the key of `expect` that was not met, such as `content`. */
 const isUnmet = (testCase: JudgedCase): boolean => failed(testCase) && text(testCase, 'unmet') !== undefined;
 
 /** True if the identity's chats miss the expectation on every node that gave a well-formed response. */
-function failsAlike(casesOfIdentity: readonly JudgedCase[]): boolean {
+function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
   const direct = casesOfIdentity.filter(({ cell }) => cell.entry === 'direct');
   return direct.some(isUnmet) && !direct.some(passed);
 }
 
+/** Returns an "expected" and a "received" line for each key that was not met. */
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
   return [...groupedBy(cases, (testCase) => text(testCase, 'unmet'))].flatMap(([key, unmet]) => {
     const expected = String(unmet[0]?.verdict.data['expected']);
     const received = unique(unmet.flatMap((testCase) => text(testCase, 'received') ?? []));
     const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
-    return [
-      `expected: ${key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`}`,
-      `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`,
-    ];
+    const expectation = key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`;
+    return [`expected: ${expectation}`, `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`];
   });
 }
 
 function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): readonly Claim[] {
   const byIdentity = groupedBy(cases, ({ cell }) => cell.identity);
-  const affected = [...byIdentity.values()].filter(failsAlike).flat();
+  const affected = [...byIdentity.values()].filter(failsOnEveryNode).flat();
   const unmet = affected.filter(isUnmet);
   const [first] = unmet;
   if (first === undefined) return [];
   const identities = unique(unmet.flatMap(({ cell }) => cell.identity ?? []));
+  // The latency and cost checks of a route are skipped if its chat fails.
   const skippedLimits = view.cells.filter(
     (testCase) =>
       testCase.cell.route === route &&
@@ -53,12 +57,12 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
     next: request && repeatChat(view, request),
     explains: [...unmet, ...skippedLimits],
   });
-  // A node that has not responded yet may still meet the expectation, so the finding is not certain before that.
+  // An interrupted test case may still meet the expectation. `restsOn` lists it, so that the finding counts as uncertain until then.
   const pending = affected.filter((testCase) => text(testCase, 'because') === 'interrupted');
   return [{ ...claim, restsOn: [...unmet, ...pending].map(({ id }) => id) }];
 }
 
-/** Finds routes whose well-formed responses miss their `expect` on every node. No component is at fault for that. */
+/** Finds routes whose well-formed responses miss their `expect` on every node. `isExclusive` keeps other rules from blaming a component. */
 export const unmetExpectations: Rule = {
   id: 'unmet-expectations',
   isExclusive: true,

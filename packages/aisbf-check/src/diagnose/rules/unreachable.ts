@@ -30,22 +30,25 @@ import { everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
+// This rule returns claims (proposed findings) for nodes that respond to no request. A finding's `variant` selects its wording, and its
+// `refinement` adds more specific advice. `view.cells` holds the test cases, and `view.seen` the recorded requests by key.
+
 /** Lists the classes of the network errors that direct probes of the node got, such as `dns` or `tls`. */
 const errorClassesOn = (view: RunView, node: string): string =>
   unique(directCasesOn(view, node).flatMap((testCase) => text(testCase, 'class') ?? [])).join(', ');
 
-const failedWithoutNode = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
+const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
 /** Returns the test cases through the balancer that a dead node explains. They show as gateway errors, whichever upstream the header names. */
 const balancerCases = (view: RunView, node: string): readonly JudgedCase[] => [
-  ...throughBalancer(view, node, (testCase) => failedWithoutNode(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
+  ...throughBalancer(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
   ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servedNode(testCase) === node && failed(testCase)),
 ];
 
 /** True if the node served a request through the balancer. That the balancer sends requests to it proves nothing, because all may fail. */
 function isServedThroughBalancer(view: RunView, node: string): boolean {
-  const share = balancerShare(view, node);
-  return share.of > share.failed;
+  const { of: sentRequests, failed: failedRequests } = balancerShare(view, node);
+  return sentRequests > failedRequests;
 }
 
 /** True if the node's host name does not resolve, so no request was sent to it. */
@@ -57,14 +60,15 @@ const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
 /** Returns the HTTP client's error message for the first request to the node that got no response. */
 function errorMessageOn(view: RunView, node: string): string {
   const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
-  return httpExchanges(observations).find(({ lost }) => lost !== undefined)?.reading.words ?? '';
+  const firstUnanswered = httpExchanges(observations).find(({ lost: networkError }) => networkError !== undefined);
+  return firstUnanswered?.reading.words ?? '';
 }
 
 /** True if a server responds at the node's address, but without TLS. */
 const speaksNoTls = (view: RunView, node: string): boolean =>
   errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
 
-/** A TLS alert says why the other side ended the handshake. */
+/** Returns the TLS alert in the error message, such as `handshake failure`. It says why the other side ended the handshake. */
 const tlsAlertOf = (view: RunView, node: string): string | undefined =>
   / alert ([a-z]+(?: [a-z]+)*):/.exec(errorMessageOn(view, node))?.[1];
 
@@ -96,11 +100,8 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
   if (isUnknownName(view, node)) return 'no-address';
   if (speaksNoTls(view, node)) return 'no-tls';
   if (isServedThroughBalancer(view, node)) return 'only-from-here';
-  return errorClassesOn(view, node)
-    .split(', ')
-    .every((name) => name === 'closed' || name === 'reset')
-    ? 'hangs-up'
-    : undefined;
+  const errorClasses = errorClassesOn(view, node).split(', ');
+  return errorClasses.every((name) => name === 'closed' || name === 'reset') ? 'hangs-up' : undefined;
 }
 
 /** True if nothing but this machine's own probes shows that the node is gone. */
@@ -109,7 +110,7 @@ function isBalancerUnaffected(view: RunView): boolean {
   return traffic.some(passed) && !traffic.some(failed);
 }
 
-function claimForNode(view: RunView, node: string, silent: readonly string[]): Claim {
+function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly string[]): Claim {
   const isOnlyNode = nodesOf(view).length === 1;
   const isUnknown = isUnknownName(view, node);
   const variant = variantOf(view, node);
@@ -129,14 +130,17 @@ function claimForNode(view: RunView, node: string, silent: readonly string[]): C
     explains: [
       ...failingOn(view, node),
       ...balancerCases(view, node),
-      ...balancerReadsExplainedBy(view, silent),
+      ...balancerReadsExplainedBy(view, unreachableNodeIds),
+      // These are the reads of cache entries that this node should have written.
       ...readsFrom(view, [node]),
     ],
+    // With a single node, a fault of the whole cluster is an alternative explanation (`rivals`).
     ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
   });
 }
 
 function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
+  // This test case sends a series of read requests through the balancer.
   const responses = responsesCase(view);
   const balancerResponds = responses !== undefined && passed(responses);
   const [first = ''] = nodes;

@@ -6,8 +6,12 @@ import { isTimeout } from '../../model/lost-connection.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
+// A spec is a test that the user wrote. It consists of steps, and runs once for each identity and target. This file finds out which
+// component the failures of a spec depend on. `testCase.cell` holds the identity and target of a test; `entry` is `direct` or `balancer`.
+
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
 export interface FailureScope {
+  /** `differently` means that the spec fails everywhere, but in a worse way on these nodes. `may-vary` means that the failures may be chance. */
   readonly kind: 'node' | 'differently' | 'may-vary' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
   readonly suspects: readonly Suspect[];
   /** Other components that separate the failures from the passed tests just as well. */
@@ -23,8 +27,8 @@ export interface ScopedFailures {
 const providerSuspect = (level: string): Suspect => ({ factor: 'provider', level });
 
 /**
- * A failed step involves the node where its test began and the node where it ran. If one node is in every such pair, it is that node:
- * either it does not show the changes of the others, or they do not show its own.
+ * Each failed step involves a pair of nodes: the node where its test began, and the node where the step ran. Returns the one node that is
+ * in every pair, if there is one. Either that node does not see the changes of the others, or the others do not see its changes.
  */
 function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
   const pairs = failures.flatMap((testCase) => failingNodes(testCase).map((node) => unique([servedNode(testCase) ?? node, node])));
@@ -38,12 +42,12 @@ function separatingNodes(failures: readonly JudgedCase[], passes: readonly Judge
   const nodes = common === undefined ? unique(failures.flatMap(failingNodes)) : [common];
   const passing = [...passes.flatMap(({ cell }) => cell.node ?? []), ...failures.flatMap((testCase) => texts(testCase, 'passedOn'))];
   const passesElsewhere = passing.some((node) => node !== 'balancer' && !nodes.includes(node));
-  const isElsewhere = failures.some((testCase) => failingNodes(testCase).some((node) => node !== servedNode(testCase)));
-  // With several steps, the test that begins on the faulty node may well pass.
-  const passesThere = isElsewhere
-    ? common === undefined && passing.some((node) => nodes.includes(node))
-    : passing.some((node) => nodes.includes(node));
-  return (passesElsewhere || (isElsewhere && common !== undefined && passes.length > 0)) && !passesThere ? nodes : [];
+  const failsAwayFromStart = failures.some((testCase) => failingNodes(testCase).some((node) => node !== servedNode(testCase)));
+  // If steps cross nodes and one node is in every failing pair, a test that begins on that faulty node may well pass.
+  const isCrossNodeFault = failsAwayFromStart && common !== undefined;
+  if (isCrossNodeFault) return passesElsewhere || passes.length > 0 ? nodes : [];
+  const passesOnSuspects = passing.some((node) => nodes.includes(node));
+  return passesElsewhere && !passesOnSuspects ? nodes : [];
 }
 
 /** Returns the providers that served the failures, if others served all passed tests. */
@@ -59,8 +63,8 @@ const mayVary = (testCase: JudgedCase): boolean => text(testCase, 'meaning') ===
 
 /** Compares the failed and the passed tests of one identity. */
 function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
-  const located = failures.filter((testCase) => !isOnUnknownNode(testCase));
-  const nodes = separatingNodes(located, passes).map(nodeSuspect);
+  const failuresOnKnownNodes = failures.filter((testCase) => !isOnUnknownNode(testCase));
+  const nodes = separatingNodes(failuresOnKnownNodes, passes).map(nodeSuspect);
   const providers = separatingProviders(failures, passes).map(providerSuspect);
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
   if (nodes.length > 0) return { kind: failures.every(mayVary) ? 'may-vary' : 'node', suspects: nodes };
@@ -71,7 +75,7 @@ function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly Jud
 
 const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
 
-/** Returns the component that made the error, where every test has one. */
+/** Returns the scope that the errors themselves show: all come from providers, or all are failed connections to nodes. */
 function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
   const isProviderError = (testCase: JudgedCase): boolean =>
     failedWith(testCase, ...PROVIDER_ERRORS) || text(testCase, 'by') === 'upstream';
@@ -91,8 +95,8 @@ function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefine
 const gotResponse = (testCase: JudgedCase): boolean =>
   count(testCase, 'status') < 300 && failedWith(testCase, 'unmet-expectation', 'differs', 'too-slow');
 
-/** A spec may fail everywhere, while some nodes also reject or fail the request. Those nodes have a problem of their own. */
-function splitByDepth(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
+/** Separates wrong content from rejected requests, if a spec fails everywhere and only some nodes reject it. Those nodes have their own problem. */
+function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
   const [answered, rejected] = partition(failures, gotResponse);
   if (answered.length === 0 || rejected.length === 0) return undefined;
   const scope = scopeAmongTargets(rejected, [...passes, ...answered]);
@@ -109,18 +113,19 @@ function splitByDepth(failures: readonly JudgedCase[], passes: readonly JudgedCa
  * @param tests all tests of the spec
  */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
-  const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? '';
+  const NO_IDENTITY = '';
+  const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;
   const passes = groupedBy(tests.filter(passed), identityOf);
-  return [...groupedBy(failures, identityOf)].flatMap(([identity, ofIdentity]) => {
-    const split = splitByDepth(ofIdentity, passes.get(identity) ?? []);
+  return [...groupedBy(failures, identityOf)].flatMap(([identity, identityFailures]) => {
+    const split = splitOffRejectingNodes(identityFailures, passes.get(identity) ?? []);
     if (split !== undefined) return split;
-    const followsIdentity = identity !== '' && !passes.has(identity) && passes.size > 0;
-    const byIdentity: FailureScope | undefined = followsIdentity
+    const onlyOtherIdentitiesPass = identity !== NO_IDENTITY && !passes.has(identity) && passes.size > 0;
+    const byIdentity: FailureScope | undefined = onlyOtherIdentitiesPass
       ? { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] }
       : undefined;
     return {
-      failures: ofIdentity,
-      scope: scopeAmongTargets(ofIdentity, passes.get(identity) ?? []) ?? scopeOfErrors(ofIdentity) ?? byIdentity,
+      failures: identityFailures,
+      scope: scopeAmongTargets(identityFailures, passes.get(identity) ?? []) ?? scopeOfErrors(identityFailures) ?? byIdentity,
     };
   });
 }

@@ -9,6 +9,10 @@ import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
 
+// A spec is a test that the user wrote, and a claim is a finding that a built-in rule proposes. This file attaches failed and skipped specs
+// to the claims that explain them, so that one fault gives one finding. A claim's suspects (`culprits`) each have a kind (`factor`) and a
+// name (`level`). A test case has its result in `verdict`, and the status of its deciding response in `basis`.
+
 /** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */
 const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
 
@@ -18,8 +22,8 @@ interface Cause {
   readonly failures: readonly JudgedCase[];
 }
 
-const levels = ({ finding }: Claim, factor: string): readonly string[] =>
-  finding.culprits.flatMap((suspect) => (suspect.factor === factor ? suspect.level : []));
+const suspectsOfKind = ({ finding }: Claim, kind: string): readonly string[] =>
+  finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
 
 /** Returns the providers that a chat went to, as far as the response or the route shows them. */
 function calledProviders(testCase: JudgedCase): readonly string[] {
@@ -35,8 +39,10 @@ function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string
 }
 
 /** Whether the suspects of a claim are on the path of a test. A balancer that does not name the node may have chosen any. */
-function meetsSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
-  const [nodes, providers, routes] = [levels(claim, 'node'), levels(claim, 'provider'), levels(claim, 'route')];
+function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
+  const nodes = suspectsOfKind(claim, 'node');
+  const providers = suspectsOfKind(claim, 'provider');
+  const routes = suspectsOfKind(claim, 'route');
   const others = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
   return (
     (nodes.length === 0 || involves(testCase, nodes) || isOnUnknownNode(testCase)) &&
@@ -46,6 +52,7 @@ function meetsSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boole
   );
 }
 
+/** True if the second test failed with the same code at the same line of the spec file. */
 const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
   failed(second) && first.verdict.code === second.verdict.code && count(first, 'line') === count(second, 'line');
 
@@ -53,7 +60,7 @@ const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
   if (cameLate(testCase)) return failures.some(cameLate);
-  if (levels(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
+  if (suspectsOfKind(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
   const providers = providersOf(testCase);
   const isComparable = (failure: JudgedCase): boolean =>
     !isChat(failure) ||
@@ -66,36 +73,40 @@ function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boole
 
 /** Whether a step that ran on several nodes failed only on the suspects. */
 function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
-  const suspects = levels(claim, 'node');
+  const suspects = suspectsOfKind(claim, 'node');
   const failsOnlyThere = failingNodes(testCase).every((node) => suspects.includes(node));
   return failsOnlyThere && texts(testCase, 'passedOn').some((node) => !suspects.includes(node));
 }
 
-/** Returns the tests of a spec that a cause explains: they meet its suspects, and the spec does not fail in the same way without them. */
+/** Returns the tests of a spec that a cause explains: they involve its suspects, and the spec does not fail in the same way without them. */
 function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const inside = new Set(tests.filter((testCase) => meetsSuspects(view, testCase, cause.claim)));
-  const outside = tests.filter((testCase) => !inside.has(testCase));
+  const withSuspects = new Set(tests.filter((testCase) => passesThroughSuspects(view, testCase, cause.claim)));
+  const withoutSuspects = tests.filter((testCase) => !withSuspects.has(testCase));
   const changesResponses = cause.failures.some((failure) => !isOfCheck(failure, ...CHECKS_WITHOUT_EFFECT));
-  const passesOutside = changesResponses && (outside.some(passed) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
-  const explained = [...inside].filter(
+  const passesWithoutSuspects =
+    changesResponses && (withoutSuspects.some(passed) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
+  const explained = [...withSuspects].filter(
     (testCase) =>
-      failed(testCase) && !outside.some((other) => sameFailure(testCase, other)) && (passesOutside || showsSameError(testCase, cause)),
+      failed(testCase) &&
+      !withoutSuspects.some((other) => sameFailure(testCase, other)) &&
+      (passesWithoutSuspects || showsSameError(testCase, cause)),
   );
   // A failure behind the balancer is a node's only if that node fails directly too.
-  const isAboutNodes = levels(cause.claim, 'node').length > 0;
+  const isAboutNodes = suspectsOfKind(cause.claim, 'node').length > 0;
   const direct = explained.filter((testCase) => !isOnUnknownNode(testCase));
   return isAboutNodes && direct.length === 0 ? [] : explained;
 }
 
-/** Whether an error of the spec is certain: it was skipped, and its route has no provider but the failed ones. */
+/** True if a skipped spec would certainly have been an error: its severity is `error`, and all its providers have failed. */
 const hasNoOtherProvider = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
   specOfCase(view, testCase)?.severity === 'error' && providersOf(testCase).every((provider) => failedProviders.includes(provider));
 
 const skippedSpecs = oncePer((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
 
+/** Adds the specs that were skipped because of the claim's providers. A warning becomes an error if such a spec cannot succeed. */
 function withSkippedSpecs(view: RunView, claim: Claim): Claim {
-  const providers = levels(claim, 'provider');
-  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => meetsSuspects(view, testCase, claim));
+  const providers = suspectsOfKind(claim, 'provider');
+  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => passesThroughSuspects(view, testCase, claim));
   const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => hasNoOtherProvider(view, testCase, providers));
   return {
     ...claim,
@@ -108,13 +119,14 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
   const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(failed));
-  const taken = new Set<JudgedCase>();
+  const alreadyExplained = new Set<JudgedCase>();
   return claims.map((claim) => {
     const cause = { claim, failures: casesNamed(view, claim.explains).filter(failed) };
     const tests = claim.finding.severity === 'warning' ? [] : failing.flatMap((ofSpec) => explainedBy(view, cause, ofSpec));
-    const added = tests.filter((testCase) => !taken.has(testCase));
-    for (const testCase of added) taken.add(testCase);
+    const added = tests.filter((testCase) => !alreadyExplained.has(testCase));
+    for (const testCase of added) alreadyExplained.add(testCase);
     const explains = [...claim.explains, ...added.map(({ id }) => id)];
+    // `restsOn` keeps the original test cases as the proof of the cause. The specs are only its effects.
     return withSkippedSpecs(view, added.length === 0 ? claim : { ...claim, explains, restsOn: claim.restsOn ?? claim.explains });
   });
 }

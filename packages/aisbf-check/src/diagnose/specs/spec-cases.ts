@@ -5,22 +5,26 @@ import { oncePer } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
 
+// A spec is a test that the user wrote. It runs as test cases of the check `specs`, and this file selects and inspects those test cases.
+// `testCase.cell` holds the name of the spec (`part`), the node, and whether the test went through the balancer (`entry`).
+
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
-/** A user's own check may have the id `specs` too, in a cluster without specs. */
+/** Returns the test cases of all specs. Without declared specs there are none, even if a user's own check has the id `specs`. */
 export const specCases = (view: RunView): readonly JudgedCase[] => (view.ctx.cluster.specs === undefined ? [] : casesOf(view, SPECS_CHECK));
 
 export const casesBySpec = oncePer((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
 
-/** Returns the run as the built-in rules see it. They know what their own requests should return, but not what a spec asks for. */
+/** Returns the run without the test cases and responses of specs. The built-in rules cannot know which responses a spec expects. */
 export function withoutSpecs<V extends RunView>(view: V): V {
   if (specCases(view).length === 0) return view;
-  const cells = view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK);
-  const seen = generalEvidenceIn(view.seen);
-  return { ...view, cells, seen, ...(view.vantages && { vantages: view.vantages.map(withoutSpecs) }) };
+  const otherCases = view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK);
+  const otherResponses = generalEvidenceIn(view.seen);
+  // A run from several machines has one nested view for each machine (`vantages`).
+  return { ...view, cells: otherCases, seen: otherResponses, ...(view.vantages && { vantages: view.vantages.map(withoutSpecs) }) };
 }
 
-/** Whether a test failed for an error or for time, and not for the content of a well-formed response. */
+/** Whether a failed test got an error or a late response, as opposed to a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
@@ -36,4 +40,5 @@ export function involves(testCase: JudgedCase, nodes: readonly string[]): boolea
   return (origin !== undefined && nodes.includes(origin)) || (failing.length > 0 && failing.every((node) => nodes.includes(node)));
 }
 
+/** True if the test went through the balancer, and the balancer did not name the node that served it. */
 export const isOnUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;

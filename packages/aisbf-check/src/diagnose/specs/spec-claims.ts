@@ -10,10 +10,13 @@ import type { Claim } from '../rule.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
 
+// A spec is a test that the user wrote, and a claim is a proposed finding. A scope names the components with which the failures of a spec
+// correlate. A test case has the name of its spec in `cell.part`, and its result in `verdict`.
+
 const RULE = 'specs';
 const MAX_FACTS = 4;
-/** These lengths keep a title within 70 characters. */
-const MAX_NAME = { alone: 57, withComponent: 26 } as const;
+/** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
+const MAX_NAME_LENGTH = { alone: 57, withComponent: 26 } as const;
 
 function shortened(name: string, max: number): string {
   const characters = [...name];
@@ -23,7 +26,7 @@ function shortened(name: string, max: number): string {
 /** Whether a claim is about specs that no built-in rule explains. */
 export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
-const namesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
+const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
 
 /** Each failed line of a spec file gets one fact, with the first response as its example. */
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
@@ -33,36 +36,40 @@ function factsOf(failures: readonly JudgedCase[]): readonly string[] {
   return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `and ${facts.length - MAX_FACTS} more`];
 }
 
-/** A request can be repeated by itself unless it needs a session, an earlier step or a cleanup. */
+/** Suggests a command that repeats the failed request if that is possible, and otherwise one that runs the whole spec again. */
 function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   const testCase = failures.find(({ cell }) => cell.entry === 'direct') ?? failures[0];
-  const request = view.seen.get(testCase?.verdict.evidence[0] ?? '')?.question;
+  const decisiveKey = testCase?.verdict.evidence[0];
+  const request = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey)?.question;
   const steps = testCase === undefined ? [] : (specOfCase(view, testCase)?.steps ?? []);
-  const standsAlone = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
-  const command = standsAlone && view.vantages === undefined ? repeatChat(view, request) : undefined;
+  // A request cannot be repeated by itself if it needs an earlier step, a cleanup or the cookies of a session (`jar`).
+  const isRepeatable = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
+  const ranOnOneMachine = view.vantages === undefined;
+  const command = isRepeatable && ranOnOneMachine ? repeatChat(view, request) : undefined;
   return command ?? diagnoseAgain(view, { spec: testCase?.cell.part ?? '' });
 }
 
 function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): Claim {
-  const [name = '', ...otherNames] = namesOf(failures);
-  const parts = {
+  const [name = '', ...otherNames] = specNamesOf(failures);
+  const commonFields = {
     facts: factsOf(failures),
     next: nextCommand(view, failures),
     explains: failures,
     isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
   };
   if (scope === undefined) {
-    const finding = { id: 'spec-fails', values: { name: shortened(name, MAX_NAME.alone) } } as const;
-    return makeClaim(RULE, { ...parts, finding, suspects: [{ factor: 'spec', level: name }] });
+    const finding = { id: 'spec-fails', values: { name: shortened(name, MAX_NAME_LENGTH.alone) } } as const;
+    return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
   const specsFail =
-    otherNames.length === 0 ? `Spec "${shortened(name, MAX_NAME.withComponent)}" fails` : `${otherNames.length + 1} specs fail`;
+    otherNames.length === 0 ? `Spec "${shortened(name, MAX_NAME_LENGTH.withComponent)}" fails` : `${otherNames.length + 1} specs fail`;
   const { kind, suspects, rivals = [] } = scope;
   const finding = { id: 'spec-fails-on-component', variant: kind === 'node' ? undefined : kind, values: { specsFail } } as const;
-  return makeClaim(RULE, { ...parts, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
+  // `aliased` means that the alternative suspects (`rivals`) fit the failures equally well.
+  return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
 }
 
-const groupOf = ({ failures, scope }: ScopedFailures): string =>
+const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : suspectsName(scope.suspects);
 
 /**
@@ -74,9 +81,9 @@ export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): r
     const failures = tests.filter((testCase) => failed(testCase) && !explained.has(testCase.id));
     return failures.length === 0 ? [] : scopesOf(failures, tests);
   });
-  return [...groupedBy(scoped, groupOf).values()].map((group) => {
+  return [...groupedBy(scoped, groupKeyOf).values()].map((group) => {
     const scopes = group.flatMap(({ scope }) => scope ?? []);
-    // A wrong response says more about a node than a model's output, which may vary.
+    // The scope `may-vary` rests only on a model's output or on timing, so any other scope is preferred.
     const scope = scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
     return claimFor(
       view,

@@ -8,7 +8,11 @@ import type { JudgedCase } from '../run-view.js';
 import { observationsOf } from './timing-failures.js';
 import { unresponsiveTargets } from './unresponsive-targets.js';
 
-/** A component is an outlier if a busy machine alone would delay it this often with a lower probability than this. */
+// A busy probing machine delays the requests to all components alike. This file finds the components whose delays it cannot explain.
+// Components are named by strings such as `node n1`, `provider p1`, `balancer`, `sql` and `redis`. `seen` holds the run's observations:
+// each is a request (`question`) with its outcome and timing.
+
+/** A component is an outlier if the probability that chance alone gave it so many of the failures is below this level. */
 const SIGNIFICANCE_LEVEL = 0.005;
 /** A component that was never on time is an outlier after this many failures, if they were not all simultaneous. */
 const MIN_FAILURES_IF_ALWAYS_LATE = 3;
@@ -16,26 +20,29 @@ const MIN_FAILURES_IF_ALWAYS_LATE = 3;
 const NODE_PREFIX = 'node ';
 
 /** Returns the components that a test case involves. */
-function componentsOf({ cell, factors, verdict }: JudgedCase, seen: Responses): readonly string[] {
+function componentsOf(testCase: JudgedCase, seen: Responses): readonly string[] {
+  const { cell, factors, verdict } = testCase;
   const provider = factors.provider ?? verdict.factors?.provider;
-  const store = observationsOf({ id: '', cell, factors, verdict }, seen)[0]?.question.kind;
+  const requestKind = observationsOf(testCase, seen)[0]?.question.kind;
   return [
     ...(factors.node === undefined ? [] : [`${NODE_PREFIX}${factors.node}`]),
     ...(provider === undefined ? [] : [`provider ${provider}`]),
     ...(cell.entry === 'balancer' ? ['balancer'] : []),
-    ...(store === 'sql' || store === 'redis' ? [store] : []),
+    ...(requestKind === 'sql' || requestKind === 'redis' ? [requestKind] : []),
   ];
 }
 
 /** Counts simultaneous failures as one, because a single pause delays every request in flight. */
 function countIndependentFailures(cases: readonly JudgedCase[], seen: Responses): number {
-  const spans = cases.flatMap((testCase) => observationsOf(testCase, seen).slice(0, 1));
-  return momentsOf(spans.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs })));
+  const firstRequests = cases.flatMap((testCase) => observationsOf(testCase, seen).slice(0, 1));
+  return momentsOf(firstRequests.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs })));
 }
 
 /** Returns the upper tail of the binomial distribution: the probability of at least `hits` successes in `trials`. */
 function binomialTail(hits: number, trials: number, chance: number): number {
-  let [term, sum] = [(1 - chance) ** trials, 0];
+  // `term` is the probability of exactly k successes.
+  let term = (1 - chance) ** trials;
+  let sum = 0;
   for (let k = 0; k <= trials; k++) {
     if (k >= hits) sum += term;
     term *= ((trials - k) / (k + 1)) * (chance / (1 - chance));
@@ -53,19 +60,21 @@ const losesNewConnection = ({ question: request, outcome }: Observation): boolea
 /** A busy machine does not cause refused connections either. Such a node was down, which also explains its lost connections. */
 const nodesThatWereDown = (seen: Responses): ReadonlySet<string> =>
   new Set(
-    httpExchanges(seen.all()).flatMap(({ lost, path: [first] }) =>
-      lost === 'refused' && first?.kind === 'node' ? `${NODE_PREFIX}${first.id}` : [],
-    ),
+    httpExchanges(seen.all())
+      .filter(({ lost: networkError }) => networkError === 'refused')
+      .flatMap(({ path: [firstHop] }) => (firstHop?.kind === 'node' ? [`${NODE_PREFIX}${firstHop.id}`] : [])),
   );
+
+const MIN_SLOW_RESPONSES = 5;
 
 /** True if the slower half of a node's or the balancer's responses took at least 1 second, and far longer than that of the other targets. */
 function isSlow(name: string, seen: Responses): boolean {
   const all = httpExchanges(seen.all())
     .filter(hasResponse)
     .toSorted((a, b) => a.tookMs - b.tookMs);
-  const halves = partition(all, ({ request: { to } }) => name === (to.kind === 'node' ? `${NODE_PREFIX}${to.id}` : to.kind));
-  const [own = [], others = []] = halves.map((sent) => sent.slice(sent.length / 2));
-  return slownessOf(own, others, { fewest: 5, threshold: 'responseOnBusyMachine' }) !== undefined;
+  const [own, others] = partition(all, ({ request: { to } }) => name === (to.kind === 'node' ? `${NODE_PREFIX}${to.id}` : to.kind));
+  const slowerHalf = (sorted: typeof all): typeof all => sorted.slice(sorted.length / 2);
+  return slownessOf(slowerHalf(own), slowerHalf(others), { fewest: MIN_SLOW_RESPONSES, threshold: 'responseOnBusyMachine' }) !== undefined;
 }
 
 /** The late and the punctual test cases, with a test for whether one involves a component. */
@@ -77,21 +86,18 @@ interface TimedCases {
 }
 
 /** Whether a component dropped a new connection, or was late so much more often than the others that this machine cannot be the reason. */
-function isOutlier(name: string, { late, inTime, involves: isOf, seen }: TimedCases): boolean {
-  const lateHere = late.filter((testCase) => isOf(testCase, name));
-  const inTimeHere = inTime.filter((testCase) => isOf(testCase, name)).length;
+function isOutlier(name: string, { late, inTime, involves, seen }: TimedCases): boolean {
+  const [lateHere, lateElsewhere] = partition(late, (testCase) => involves(testCase, name));
+  const inTimeHere = inTime.filter((testCase) => involves(testCase, name)).length;
   if (lateHere.some((testCase) => observationsOf(testCase, seen).some(losesNewConnection))) return true;
-  const share = (lateHere.length + inTimeHere) / (late.length + inTime.length);
-  if (share >= 1 || inTime.length === inTimeHere) return false;
-  const here = countIndependentFailures(lateHere, seen);
-  const elsewhere = countIndependentFailures(
-    late.filter((testCase) => !isOf(testCase, name)),
-    seen,
-  );
-  return (
-    (inTimeHere === 0 && lateHere.length >= MIN_FAILURES_IF_ALWAYS_LATE && here > 1) ||
-    binomialTail(here, here + elsewhere, share) < SIGNIFICANCE_LEVEL
-  );
+  // By chance alone, the component's share of the failures would equal its share of the test cases.
+  const shareOfCases = (lateHere.length + inTimeHere) / (late.length + inTime.length);
+  const hasNothingToCompareWith = shareOfCases >= 1 || inTime.length === inTimeHere;
+  if (hasNothingToCompareWith) return false;
+  const failuresHere = countIndependentFailures(lateHere, seen);
+  const failuresElsewhere = countIndependentFailures(lateElsewhere, seen);
+  const isAlwaysLate = inTimeHere === 0 && lateHere.length >= MIN_FAILURES_IF_ALWAYS_LATE && failuresHere > 1;
+  return isAlwaysLate || binomialTail(failuresHere, failuresHere + failuresElsewhere, shareOfCases) < SIGNIFICANCE_LEVEL;
 }
 
 /** The search stops after this many outliers, because each round scans all test cases. */
@@ -104,7 +110,7 @@ const MAX_FOUND = 20;
  */
 export function outlierComponents(late: readonly JudgedCase[], inTime: readonly JudgedCase[], seen: Responses): ReadonlySet<string> {
   const components = new Map([...late, ...inTime].map((testCase) => [testCase, componentsOf(testCase, seen)]));
-  const isOf = (testCase: JudgedCase, name: string): boolean => components.get(testCase)?.includes(name) === true;
+  const involvesComponent = (testCase: JudgedCase, name: string): boolean => components.get(testCase)?.includes(name) === true;
   const names = new Set(late.flatMap((testCase) => components.get(testCase) ?? []));
   const silent = unresponsiveTargets(seen);
   const down = nodesThatWereDown(seen);
@@ -112,8 +118,8 @@ export function outlierComponents(late: readonly JudgedCase[], inTime: readonly 
   for (let count = 0; count < MAX_FOUND; count += 1) {
     const unexplained = late.filter((testCase) => components.get(testCase)?.some((name) => found.has(name)) !== true);
     const worst = maxBy(
-      [...names].filter((name) => !found.has(name) && isOutlier(name, { late: unexplained, inTime, involves: isOf, seen })),
-      (name) => unexplained.filter((testCase) => isOf(testCase, name)).length,
+      [...names].filter((name) => !found.has(name) && isOutlier(name, { late: unexplained, inTime, involves: involvesComponent, seen })),
+      (name) => unexplained.filter((testCase) => involvesComponent(testCase, name)).length,
     );
     if (worst === undefined) break;
     found.add(worst);

@@ -4,12 +4,14 @@ import type { Observation } from '../../model/observation.js';
 import { failedWith, hasCode, map, type ResultCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 
+// This file recognizes failures that depend on timing. A test case has its result in `verdict`, whose `evidence` lists request keys.
+
 /** Checks report these codes when responses arrive too late or too close together, as measured on this machine. */
 const TIMING_CODES: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pauses', 'delayed'];
 
 /** Returns the observations that a test case was judged on. */
-export const observationsOf = ({ verdict }: JudgedCase, seen: Responses): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
+export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Responses): readonly Observation[] =>
+  verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
 /** True if the test case got its responses and failed only because of their timing. */
 export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
@@ -20,9 +22,11 @@ export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, 
  */
 export function isTimingFailure(testCase: JudgedCase): boolean {
   const { status, data } = testCase.verdict;
+  // `data.class` is the kind of network error.
   if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
   if (cameLate(testCase)) return true;
   if (hasCode(testCase, 'no-answer')) return isLostConnection(String(data['class']));
+  // `statuses` counts the failed requests through the balancer, by HTTP status or by kind of network error.
   return hasCode(testCase, 'balancer-failed') && Object.keys(map(testCase, 'statuses')).every(isLostConnection);
 }

@@ -1,8 +1,9 @@
 import type { Responses } from '../../checks/core/judging.js';
 import type { Observation } from '../../model/observation.js';
 
-/** Even on a busy machine, a working target responds within this time. */
+/** Even on a busy machine, a working target responds within this time. A request that waits this long in vain counts as a silence. */
 const MIN_SILENCE_MS = 5000;
+/** A target needs this many silences to count as unresponsive. */
 const MIN_SILENCES = 2;
 /** This many responses from other targets prove that this machine can receive responses. */
 const MIN_TOTAL_RESPONSES = 10;
@@ -15,9 +16,9 @@ function targetOf({ question: request }: Observation): string | undefined {
 }
 
 /** Returns the targets that never responded and let several requests wait for seconds, while other targets did respond. */
-export function unresponsiveTargets(seen: Responses): ReadonlySet<string> {
+export function unresponsiveTargets(observations: Responses): ReadonlySet<string> {
   const counts = new Map<string, { responses: number; silences: number }>();
-  for (const observation of seen.all()) {
+  for (const observation of observations.all()) {
     const target = targetOf(observation);
     if (target === undefined) continue;
     const count = counts.get(target) ?? { responses: 0, silences: 0 };
@@ -27,5 +28,6 @@ export function unresponsiveTargets(seen: Responses): ReadonlySet<string> {
   }
   const responses = [...counts.values()].reduce((sum, count) => sum + count.responses, 0);
   if (responses < MIN_TOTAL_RESPONSES) return new Set();
-  return new Set([...counts].flatMap(([target, count]) => (count.responses === 0 && count.silences >= MIN_SILENCES ? [target] : [])));
+  const unresponsive = [...counts].filter(([, count]) => count.responses === 0 && count.silences >= MIN_SILENCES);
+  return new Set(unresponsive.map(([target]) => target));
 }

@@ -9,18 +9,23 @@ import type { JudgedCase } from '../run-view.js';
 import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
 import { isTimingFailure, observationsOf } from './timing-failures.js';
 
-/** A pause just before a request still delays it. */
+// The observer is the machine that runs this tool. `observer.starved` lists the pauses in which this process got no CPU time. This file
+// withdraws the failures that such pauses may have caused. `seen` holds the recorded requests, and `verdict` is the result of a test case.
+
+/** A pause that is this close to a request still counts as delaying it. */
 const MARGIN_MS = 1000;
 /** Other processes on this machine wait too, so a pause may delay a response by up to this multiple of its length. */
 const MAX_DELAY_FACTOR = 5;
 
 /** True if the periods in which this process got no CPU time are long enough to explain the duration of the request. */
 const pausesExplain = (starved: ObserverHealth['starved'], { atMs, durationMs }: Observation): boolean => {
-  const [since, until] = [atMs - MARGIN_MS, atMs + durationMs + MARGIN_MS];
+  const since = atMs - MARGIN_MS;
+  const until = atMs + durationMs + MARGIN_MS;
   const pausedMs = starved.reduce((sum, [from, to]) => sum + Math.max(0, Math.min(to, until) - Math.max(from, since)), 0);
   return pausedMs > 0 && MARGIN_MS + MAX_DELAY_FACTOR * pausedMs >= durationMs;
 };
 
+/** True if pauses explain the test case's unanswered requests, or all its requests if every one was answered. */
 function wasStarved(testCase: JudgedCase, seen: Responses, { starved }: ObserverHealth): boolean {
   const observations = observationsOf(testCase, seen);
   if (observations.length === 0) return starved.length > 0;
@@ -29,7 +34,7 @@ function wasStarved(testCase: JudgedCase, seen: Responses, { starved }: Observer
   return (lost.length > 0 ? lost : observations).every((observation) => pausesExplain(starved, observation));
 }
 
-/** A pause too short to be recorded can make a single stream look buffered. */
+/** This many streams must look buffered, because a pause too short to be recorded can make a single one look so. */
 const MIN_STREAMS = 2;
 
 /** True if several streams arrived in one piece while this process was not paused. */
@@ -43,10 +48,15 @@ function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: Ob
 
 /** True if the load of this machine alone explains the duration. A process that waits for the CPU half of the time takes twice as long. */
 function isOwnSlowness(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealth): boolean {
-  // Even on a busy machine, some requests are fast. If no database lookup was, the database is the cause.
-  if (hasCode(testCase, 'slow') && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
-  const ms = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY) * (1 - waitingShare);
-  return hasCode(testCase, 'slow') ? !isSlow(ms, 'mysqlLogin') : hasCode(testCase, 'too-slow') && ms <= count(testCase, 'max');
+  // The code `slow` reports a slow MySQL login, and `too-slow` a response that exceeded its latency limit (`max`).
+  const isSlowLogin = hasCode(testCase, 'slow');
+  // Even on a busy machine, some requests are fast. If no database lookup was fast, the database is the cause.
+  if (isSlowLogin && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
+  // `againMs` is the duration of a second attempt. It is 0 if there was none.
+  const fastestMs = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY);
+  const correctedMs = fastestMs * (1 - waitingShare);
+  if (isSlowLogin) return !isSlow(correctedMs, 'mysqlLogin');
+  return hasCode(testCase, 'too-slow') && correctedMs <= count(testCase, 'max');
 }
 
 /** Withdraws a failure. A pure speed measurement becomes not applicable, because other test cases judge the rest of the response. */
@@ -75,7 +85,8 @@ export function withoutOwnDelays(all: readonly JudgedCase[], seen: Responses, ob
   if (observer.starved.length === 0) return cases;
   const late = cases.filter((testCase) => isTimingFailure(testCase) && !isSurelyBuffered(testCase, seen, observer));
   // If pauses explain less than half of the late test cases, something in the cluster is slow, and it may have delayed the others too.
-  if (late.filter((testCase) => wasStarved(testCase, seen, observer)).length * 2 < Math.max(late.length, 1)) return cases;
+  const starvedCount = late.filter((testCase) => wasStarved(testCase, seen, observer)).length;
+  if (starvedCount === 0 || starvedCount < late.length / 2) return cases;
   // Only test cases of the same checks are compared, because a chat is more easily late than a listing.
   const checks = new Set(late.map(({ cell }) => cell.check));
   const inTime = cases.filter(({ cell, verdict }) => verdict.status === 'pass' && checks.has(cell.check));
