@@ -4,9 +4,12 @@ import type { AttributionKind, Fix, Suspect, Symptom } from '../../model/finding
 import type { Layer, Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
+// The types with which findings are defined. A finding is a problem that the diagnosis reports, and its suspects are the components it blames.
+// A finding comes from the declarative `detect` of its definition, from a rule (hand-written code), or from a statistical comparison of failures.
+
 /**
- * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value. Where
- * the grammar depends on the number of suspects, there is one form for each. `all` is the form for a finding whose suspect is everything.
+ * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value.
+ * If the grammar depends on the number of suspects, the text has the forms `one` and `several`. `all` is used if the whole cluster is blamed.
  */
 export type Text = string | { readonly one: string; readonly several?: string; readonly all?: string };
 
@@ -24,10 +27,13 @@ export interface PossibleCause {
 export interface Wording {
   readonly title: Text;
   readonly severity: Severity;
+  /** The part of the system that is at fault, or null if that is unknown. */
   readonly layer: Layer | null;
-  /** One of the playbook's four symptoms, or null. */
+  /** The common symptom that operators would notice, such as `every-other-request-fails`, or null. */
   readonly symptom: Symptom | null;
+  /** The kind of change that repairs the problem, such as `credentials`, or null if that is unknown. */
   readonly fix: Fix | null;
+  /** The first thing that the user should look at. */
   readonly firstCheck: Text;
   /** Two or three causes, the most likely first, if the title states none. A variant with a title of its own does not inherit them. */
   readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];
@@ -40,7 +46,7 @@ export type ComponentKind =
   | 'route'
   | 'environment'
   | 'balancer'
-  /* A node as the balancer reaches it. */
+  /* A node as a backend of the balancer, as opposed to a node that is probed directly. */
   | 'upstream'
   | 'mysql'
   | 'redis'
@@ -50,6 +56,7 @@ export type ComponentKind =
 
 /** The failures that a definition has selected, and the components that have them. */
 export interface Match {
+  /** The whole run, with the results of all test cases. */
   readonly view: RunView;
   readonly failures: readonly JudgedCase[];
   /** All test cases of these components, whatever their results. For a store or the cluster, these are all test cases of the run. */
@@ -71,14 +78,15 @@ export interface Condition {
   readonly codes?: readonly ResultCode[];
   /** Narrows the selected test cases further. */
   readonly where?: CasePredicate;
+  /** The finding applies only to the groups for which this returns true. */
   readonly when?: (match: Match) => boolean;
-  /** The finding applies only if every node has the failures (`all`), or only if that is not so (`some`). */
+  /** With `all`, the finding applies only if every node has the failures. With `some`, it applies only if not every node has them. */
   readonly onNodes?: 'all' | 'some';
   /** A node counts for "every node" only if one of its test cases satisfies this. Default: all nodes count. */
   readonly comparable?: CasePredicate;
   /** Failures for which this returns different values become different findings. */
   readonly splitBy?: (testCase: JudgedCase, view: RunView) => unknown;
-  /** Whether several components make one finding. Default: true if the title has a form for several. */
+  /** Whether several components share one finding. Default: true if the title has the form `several`. */
   readonly combine?: boolean;
 }
 
@@ -88,26 +96,27 @@ export interface Explanation {
   readonly explains?: (match: Match) => readonly JudgedCase[];
   /** The lines of evidence. Undefined lines and duplicates are dropped. Default: the reasons of the failing results. */
   readonly facts?: (match: Match) => readonly (string | undefined)[];
-  /** The command to run next. Default, and where this returns undefined: the request that failed. */
+  /** The command that the user should run next. If it is absent or undefined, the command repeats the request that failed. */
   readonly next?: (match: Match) => string | undefined;
   /** Default: the components that have the failures. */
   readonly suspects?: (match: Match) => readonly Suspect[];
   /** Other suspects that would cause the same failures. */
   readonly rivals?: (match: Match) => readonly (readonly Suspect[])[];
+  /** How certain it is that the suspects, and not the rivals, are the cause. */
   readonly attribution?: AttributionKind;
-  /** `same-checks` counts the failures among all test cases of their checks. Default: among the same requests elsewhere. */
+  /** The total in "3 of 20 failed". With `same-checks` it is all test cases of the same checks. Default: the same requests to other components. */
   readonly comparedWith?: Claim['comparedWith'];
 }
 
 export interface Detection extends Condition, Explanation {}
 
-/** Replaces parts of a finding in certain circumstances. A variant without `when`, `detect` and `refinesWhen` is chosen by a rule. */
+/** Overrides some fields of a finding. If a variant has none of `when`, `detect` and `refinesWhen`, a rule selects it by name. */
 export interface Variant extends Partial<Wording>, Explanation {
   /** Applies the variant to a match of the finding's own `detect`. All variants that hold are applied, in their order. */
   readonly when?: (match: Match) => boolean;
   /** Detects the variant independently. It then shares only the wording of the finding. */
   readonly detect?: Detection;
-  /** Applies the wording of the variant last, to a match of any `detect`. Only the first variant that holds is applied. */
+  /** Overrides the wording after all other variants, whichever `detect` matched. Only the first variant for which this holds is applied. */
   readonly refinesWhen?: (match: Match) => boolean;
 }
 
@@ -119,7 +128,7 @@ export interface FindingDefinition extends Wording {
   /** The values of the placeholders, for findings that `detect` makes. Rules pass their own values. */
   readonly values?: Readonly<Record<string, (match: Match) => string | undefined>>;
   readonly variants?: Readonly<Record<string, Variant>>;
-  /** True if the finding proves no cause. The class of the errors that it rests on then chooses its first check. */
+  /** True if the finding proves no cause. Its `firstCheck` is then chosen by the kind of error that the failed requests got. */
   readonly followsQuotedError?: true;
   /** The ids of findings over which this one is preferred where both explain the same failures. */
   readonly outranks?: readonly string[];

@@ -13,11 +13,13 @@ import {
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
-/** These functions select the test cases that are only effects of a node's fault. A finding lists them under `explains`, so that they get no finding of their own. */
+// These functions select the test cases that are only effects of a fault, so that those test cases get no finding of their own.
+// Each takes a `Match`: the `failures` behind a finding, the `nodes` that have them, and all test cases (`cases`) of the blamed components.
+// `view.cells` holds all test cases of the run. A test case is "blocked" if another failure kept it from being evaluated.
 
 type Predicate = (testCase: JudgedCase) => boolean;
 
-/** The test cases of the suspects that could not be evaluated because something else failed. */
+/** The blocked test cases of the blamed components. */
 export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlocked);
 
 /** The test cases that did not pass on the nodes, and the comparisons that lacked these nodes. */
@@ -27,15 +29,13 @@ export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] =
 export const balancedChats = ({ view, nodes }: Match, failsAlike: Predicate): readonly JudgedCase[] =>
   nodes.flatMap((node) => throughBalancer(view, node, failsAlike));
 
-/** The chats through the balancer that fail as they do on one of the nodes, or that one of the nodes is known to have failed. */
+/** The chats through the balancer that fail like a direct chat to one of the nodes, or that failed and were served by one of the nodes. */
 export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
-  nodes.flatMap((node) =>
-    throughBalancer(
-      view,
-      node,
-      (testCase) => failsLikeDirectChatOn(view, node)(testCase) || (failed(testCase) && testCase.factors.node === node),
-    ),
-  );
+  nodes.flatMap((node) => {
+    const failsLikeDirectChat = (chat: JudgedCase): boolean => failsLikeDirectChatOn(view, node)(chat);
+    const failedOnNode = (chat: JudgedCase): boolean => failed(chat) && chat.factors.node === node;
+    return throughBalancer(view, node, (chat) => failsLikeDirectChat(chat) || failedOnNode(chat));
+  });
 
 /** The test cases through the balancer that the nodes are known to have served. */
 export const servedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
@@ -47,28 +47,33 @@ export const balancedReads = ({ view, nodes }: Match): readonly JudgedCase[] => 
 /** The cache reads that depended on a write through one of the nodes. */
 export const cacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => readsFrom(view, nodes);
 
-/** A call that fails on one node starts a cooldown of that provider on all nodes, so their chats over it have no result. */
+/** The chats that were blocked by a cooldown. When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
 export function cooldownsStarted({ view, failures }: Match): readonly JudgedCase[] {
-  const providers = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
-  const isCooling = (testCase: JudgedCase): boolean =>
-    hasCode(testCase, 'in-cooldown') && providersOf(testCase).some((provider) => providers.includes(provider));
-  const cooling = view.cells.filter(isCooling).flatMap(providersOf);
-  return view.cells.filter((testCase) => isBlocked(testCase) && providersOf(testCase).some((provider) => cooling.includes(provider)));
+  // `basis.author` is the component that produced the failing response.
+  const failedProviders = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
+  const usesAnyOf = (testCase: JudgedCase, providers: readonly string[]): boolean =>
+    providersOf(testCase).some((provider) => providers.includes(provider));
+  const cooldownCases = view.cells.filter((testCase) => hasCode(testCase, 'in-cooldown') && usesAnyOf(testCase, failedProviders));
+  const providersInCooldown = cooldownCases.flatMap(providersOf);
+  return view.cells.filter((testCase) => isBlocked(testCase) && usesAnyOf(testCase, providersInCooldown));
 }
 
-/** Streams that only looked buffered, because the suspects hold every response for longer than a stream lasts. */
-export const heldStreams = ({ failures, cases }: Match): readonly JudgedCase[] =>
-  cases.filter((testCase) =>
-    failures.some((failure) => failure.cell.route === undefined && isStreamWithin(testCase, count(failure, 'ms'))),
-  );
+/** Streams that only looked buffered, because the blamed components delay every response for longer than a stream lasts. */
+export function heldStreams({ failures, cases }: Match): readonly JudgedCase[] {
+  // A test case without a route calls no provider, so its delay is that of the component alone.
+  const delaysMs = failures.filter(({ cell }) => cell.route === undefined).map((failure) => count(failure, 'ms'));
+  return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamWithin(testCase, delayMs)));
+}
 
 /** Returns the test cases that are affected when a node loses some of its requests, whatever the reason. */
 export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
+  // `verdict.evidence` lists the keys of the requests behind a result. Several test cases can share a request.
   const lostKeys = new Set(match.failures.flatMap(({ verdict }) => verdict.evidence));
   return [
     ...match.cases.filter((testCase) => failed(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
     ...balancedChats(match, failsWith('gateway-error', 'no-answer')),
+    // The comparisons for which no other node was left.
     ...withoutPeers(match.view),
     ...balancedReads(match),
     ...cacheReads(match),

@@ -1,7 +1,9 @@
 import type { FindingDefinition } from './definition.js';
 
 // Defines the findings for the comparison of two environments, such as staging and production.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// {candidate} is the environment under test, and {reference} is the one that it is compared with.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
 
 export const configurationDiffers = {
   id: 'configuration-differs',

@@ -1,7 +1,9 @@
 import type { FindingDefinition } from './definition.js';
 
 // Defines the findings for the test run itself: its coverage, shards, flaky tests and waivers.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// A shard is one part of a run that was split up. A waiver is an entry in the cluster file that tolerates a known finding until a date.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
 
 export const coverageTooSmall = {
   id: 'coverage-too-small',

@@ -6,13 +6,15 @@ import { listed } from '../describe/fact-text.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import type { Match } from './definition.js';
 
-/** Queries that several finding definitions share. A match holds the failures that a definition has selected, and their components. */
+// Queries that several finding definitions share. A `Match` holds the failed test cases (`failures`) that a definition has selected.
 
+/** Returns a predicate that is true if some failure has this result code. */
 export const someFailureIs =
   (code: ResultCode) =>
   ({ failures }: Match): boolean =>
     failures.some(failsWith(code));
 
+/** Returns a predicate that is true if the result data of some failure has this value in the field `name`. */
 export const someFailureHas =
   <Name extends DataField>(name: Name, value: DataValue<Name>) =>
   ({ failures }: Match): boolean =>
@@ -21,5 +23,8 @@ export const someFailureHas =
 /** True if each of these test cases is one of the failures of the match. */
 export const areAllFailures = ({ failures }: Match, cases: readonly JudgedCase[]): boolean => isSubset(failures, cases);
 
-/** The node that the check of a store has identified as the cause. */
-export const faultyNode = ({ failures }: Match): readonly Suspect[] => [nodeSuspect(listed(failures, 'faultyNode') ?? '')];
+/** Returns as the suspect the node that a MySQL or Redis check has blamed. Use it only for failures whose data has the field `faultyNode`. */
+export function faultyNode({ failures }: Match): readonly Suspect[] {
+  const nodeId = listed(failures, 'faultyNode') ?? '';
+  return [nodeSuspect(nodeId)];
+}

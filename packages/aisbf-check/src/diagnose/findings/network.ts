@@ -14,11 +14,15 @@ import { someFailureHas } from './match-queries.js';
 import { runDoctor } from './next-commands.js';
 
 // Defines the findings for failures that affect all nodes at once, or the network between this machine and the cluster.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `variants` override fields in special cases. A finding without `detect` is detected by code elsewhere. "Here" is the machine that runs the tests.
 
-function placeOf({ cell }: JudgedCase): string {
-  if (cell.node !== undefined) return cell.node;
-  return cell.entry === 'balancer' || cell.check === 'balancer-parity' ? 'the balancer' : 'a neighbour';
+/** Names what a test case sent its requests to. A neighbour is a node of another environment that the cluster file declares. */
+function targetNameOf({ cell: testCase }: JudgedCase): string {
+  if (testCase.node !== undefined) return testCase.node;
+  const targetsBalancer = testCase.entry === 'balancer' || testCase.check === 'balancer-parity';
+  return targetsBalancer ? 'the balancer' : 'a neighbour';
 }
 
 export const everyNodeDropsConnections = {
@@ -32,12 +36,15 @@ export const everyNodeDropsConnections = {
   detect: {
     component: 'cluster',
     codes: ['no-answer'],
-    where: (testCase, view) => !timedOut(testCase) && !hasOneNode(view) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
-    when: ({ view, failures, cases }) =>
-      areOnEveryWorkingNode(
-        view,
-        failures.filter((testCase) => !isChat(testCase)),
-      ) && cases.filter(hasNode).some(passed),
+    where(testCase, view) {
+      if (timedOut(testCase) || hasOneNode(view)) return false;
+      return isDirect(testCase) && !isOnBrokenNode(view, testCase);
+    },
+    when({ view, failures, cases }) {
+      const failuresOtherThanChats = failures.filter((testCase) => !isChat(testCase));
+      const someRequestToNodePassed = cases.filter(hasNode).some(passed);
+      return areOnEveryWorkingNode(view, failuresOtherThanChats) && someRequestToNodePassed;
+    },
     explains: (match) => [
       ...match.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer),
       ...blockedCases(match),
@@ -47,6 +54,7 @@ export const everyNodeDropsConnections = {
       fact`${counted(failures, 'request')} got no response on all nodes, while each node responded to others`,
       singleIdentityFact(view, failures),
     ],
+    // The cause counts as certain, and the failures are counted among all test cases of the same checks.
     attribution: 'attributed',
     comparedWith: 'same-checks',
   },
@@ -63,6 +71,7 @@ export const proxyFails = {
   detect: {
     component: 'cluster',
     where: (testCase) => hasCode(testCase, 'proxy-failed'),
+    // Each proxy and each kind of error (the result field `trouble`) gets its own finding.
     splitBy: (testCase) => [text(testCase, 'proxy'), text(testCase, 'trouble')],
     suspects: () => [settingSuspect('proxy')],
     explains: (match) => [...blockedCases(match).filter((testCase) => !hasNode(testCase)), ...failuresOfNodes(match).filter(isBlocked)],
@@ -72,7 +81,7 @@ export const proxyFails = {
     ],
     next: runDoctor,
   },
-  values: { proxy: fromFailures('proxy'), places: fromFailures(placeOf) },
+  values: { proxy: fromFailures('proxy'), places: fromFailures(targetNameOf) },
   variants: {
     credentials: {
       when: someFailureHas('trouble', 'credentials'),
@@ -165,9 +174,11 @@ export const everyChatFails = {
       firstCheck: "Read a node's log for the error of one such chat; compare what was deployed or migrated last.",
     },
   },
+  // The kind of error that the chats got may replace `firstCheck` with a more specific one.
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
+/** A vantage point, {from}, is one of several machines from which the cluster was tested. */
 export const vantageCannotReach = {
   id: 'vantage-cannot-reach',
   title: '{from} cannot reach {target}, which responds elsewhere',

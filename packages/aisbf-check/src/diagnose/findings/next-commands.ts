@@ -3,24 +3,31 @@ import { doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follo
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './definition.js';
 
-/** Shell commands that several finding definitions suggest as the next step (`next`). */
+// Shell commands that findings suggest to the user as the next step. Each is built from a `Match`: the failures behind the finding, the nodes
+// that have those failures, and the whole run (`view`).
 
+/** Suggests `aisbf-check doctor`. */
 export const runDoctor = ({ view }: Match): string => doctorAgain(view);
 
-export const requestHealth = ({ view, nodes }: Match): string => probeHealth(view, nodes[0] ?? nodesOf(view)[0] ?? '');
+/** Suggests a health request to the first failing node, or else to the first node of the run. */
+export function requestHealth({ view, nodes: failingNodes }: Match): string {
+  const node = failingNodes[0] ?? nodesOf(view)[0] ?? '';
+  return probeHealth(view, node);
+}
 
 export const runRedisCli =
   (command: string) =>
   ({ view }: Match): string =>
     redisCli(view, command);
 
-/** The statement must be free of characters that a shell expands in double quotes. */
+/** Suggests an SQL statement. The statement must be free of characters that a shell expands in double quotes. */
 export const runMysql =
   (statement: string, account = 'an administrator') =>
   (): string =>
     `mysql -e "${statement}"; # with the options of ${account}`;
 
-export function resendChat({ view, failures: [first] }: Match): string | undefined {
-  const exchange = first && decisiveExchange(view, first);
+/** Suggests repeating the chat request that made the first test case fail. */
+export function resendChat({ view, failures: [firstFailure] }: Match): string | undefined {
+  const exchange = firstFailure && decisiveExchange(view, firstFailure);
   return exchange && probeChat(view, exchange.request);
 }

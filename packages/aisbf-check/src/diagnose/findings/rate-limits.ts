@@ -13,11 +13,17 @@ import { balancedChats, balancedReads, blockedCases } from './effects.js';
 import { someFailureIs } from './match-queries.js';
 
 // Defines the findings for the rate limits that nodes and proxies apply to clients.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `variants` override fields in special cases. `map`, `listed` and `fromFailures` read a named field from the data of the test results.
 
-const isLimitedByProxy = ({ failures }: Match): boolean =>
-  failures.some(({ basis }) => basis?.author === 'proxy') && !failures.some(({ basis }) => basis?.author === 'node');
+/** True if the rejections come from a proxy and never from a node. `basis.author` is the component that produced a response. */
+function isLimitedByProxy({ failures }: Match): boolean {
+  const authors = failures.map(({ basis }) => basis?.author);
+  return authors.includes('proxy') && !authors.includes('node');
+}
 
+/** Blames the rate limit setting in aisbf.json instead of a node. */
 const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
 
 const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
@@ -53,6 +59,7 @@ export const nodeRateLimits = {
     comparedWith: 'same-checks',
   },
   variants: {
+    // The rule in rules/client-refused.ts selects this variant.
     slows: { severity: 'warning' },
     'by-proxy': {
       when: isLimitedByProxy,
@@ -110,12 +117,14 @@ export const rateLimitCountedDifferently = {
     'Released nodes count in memory: divide the limit by the number of nodes, use sticky sessions in the balancer, or limit clients in the balancer.',
   detect: {
     component: 'cluster',
+    // The nodes count requests per node although the cluster file declares a shared count, or the reverse.
     codes: ['limit-counted-otherwise'],
     suspects: rateLimitSetting,
     facts: declaredLimitFacts,
   },
   variants: {
     together: {
+      // The field `counted` says how the nodes were seen to count. The value `node` means that each counts alone.
       when: ({ failures }) => failures.some((testCase) => !dataIs(testCase, 'counted', 'node')),
       title: 'All nodes count client requests together: the limit is too low',
     },
@@ -133,6 +142,7 @@ export const rateLimitNotAsDeclared = {
   detect: {
     component: 'cluster',
     codes: ['limit-tighter', 'limit-not-in-force'],
+    // A node is blamed only if it alone has a tighter limit. Otherwise the setting is blamed.
     suspects({ view, failures }) {
       const nodes = distinctValues(failures, 'nodes');
       const isOneOfSeveral = nodes.length === 1 && !hasOneNode(view);
@@ -149,6 +159,7 @@ export const rateLimitNotAsDeclared = {
   },
 } as const satisfies FindingDefinition;
 
+/** The rule in rules/client-refused.ts detects this finding. It is preferred to those in `outranks` if they explain the same failures. */
 export const clientRefused = {
   id: 'client-refused',
   title: 'This client was refused after it sent many requests',

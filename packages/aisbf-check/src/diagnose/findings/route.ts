@@ -10,12 +10,16 @@ import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
 // Defines the findings for declared routes that are missing or empty, or that miss their expectations.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// A route is a model name that applications call. It refers to an "item" of AISBF's configuration, which is of one of 3 kinds: a provider,
+// a rotation (which chooses among providers) or an autoselect (which chooses among rotations). `cell` says what a test case tested.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
 
+/** Lists the model names of the failing routes. */
 const modelNames = ({ view, failures }: Match): string | undefined =>
   listed(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
 
-/** Routes that call the same global provider, rotation or autoselect are missing for one reason. */
+/** Returns the name of the item that the route calls, or else the route's id. Routes that call the same item share one finding. */
 function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
   const declared = declaredItems(view).find(({ route }) => route === cell.route);
   return declared === undefined ? cell.route : itemName(declared.item);
@@ -34,8 +38,10 @@ export const routeMissing = {
     codes: ['route-unknown', 'provider-unknown'],
     where: (testCase) => isChat(testCase) && testCase.cell.entry === 'direct',
     splitBy: calledItem,
-    when: ({ cases }) =>
-      !cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct' && passed(testCase)),
+    when({ cases }) {
+      const directChats = cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct');
+      return !directChats.some(passed);
+    },
     explains: (match) => [
       ...match.cases.filter(isChat).filter(isUnknownRoute),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
@@ -45,15 +51,20 @@ export const routeMissing = {
   values: { model: modelNames },
 } as const satisfies FindingDefinition;
 
-const FILES = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
+/** The configuration file of a node for each kind of item. */
+const FILE_BY_KIND = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
 
-/** An autoselect chooses among rotations, and a rotation among providers. */
-const NEEDS = { provider: ['provider'], rotation: ['provider', 'rotation'], autoselect: ['provider', 'rotation', 'autoselect'] } as const;
+/** The kinds of item that must exist for an item of each kind to work. */
+const REQUIRED_KINDS = {
+  provider: ['provider'],
+  rotation: ['provider', 'rotation'],
+  autoselect: ['provider', 'rotation', 'autoselect'],
+} as const;
 
-/** The declared routes that need a kind of item of which no node has any, each with those kinds. */
+/** A kind is "empty" if no node has any item of it. Returns the declared routes that need an empty kind, each with those `kinds`. */
 const routesOfEmptyKinds = oncePer((view: RunView) =>
   declaredItems(view)
-    .map((declared) => ({ ...declared, kinds: intersection(NEEDS[declared.item.kind], kindsThatNoNodeHas(view)) }))
+    .map((declared) => ({ ...declared, kinds: intersection(REQUIRED_KINDS[declared.item.kind], kindsThatNoNodeHas(view)) }))
     .filter(({ kinds }) => kinds.length > 0),
 );
 
@@ -79,12 +90,12 @@ export const configurationEmpty = {
     where: (testCase, view) => failed(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
     when(match) {
       const { view, cases } = match;
-      // A single rotation or autoselect that is gone is a missing route, also if it was the only one.
+      // If only one rotation or autoselect is affected, `route-missing` reports it, even if it was the only item of its kind.
       const items = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
       const someRouteWorks = cases.some((testCase) => isChat(testCase) && passed(testCase) && needsEmptyKind(testCase, view));
       return !someRouteWorks && (items.length > 1 || emptyKinds(match).includes('provider'));
     },
-    suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILES[kind])),
+    suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILE_BY_KIND[kind])),
     explains: (match) =>
       blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
     facts: (match) => [

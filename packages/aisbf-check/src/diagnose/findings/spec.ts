@@ -1,7 +1,8 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for failures of the user's own specs.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// Defines the findings for failed specs. A spec is a test that the user wrote: a request and the response that it expects.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
 
 export const specFails = {
   id: 'spec-fails',
@@ -13,6 +14,7 @@ export const specFails = {
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
 } as const satisfies FindingDefinition;
 
+/** The failures can be traced to components, the {suspects}. {specsFail} is a phrase that says which specs fail. */
 export const specFailsOnComponent = {
   id: 'spec-fails-on-component',
   title: '{specsFail} on {suspects}',
@@ -26,6 +28,7 @@ export const specFailsOnComponent = {
       title: '{specsFail} in another way on {suspects}',
       firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
     },
+    // The spec tests something that varies between runs, so one failure does not prove a fault.
     'may-vary': {
       layer: null,
       fix: null,

@@ -4,15 +4,21 @@ import { showCertificate } from '../describe/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
 // Defines the findings for TLS certificates and protocol versions.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `variants` override fields in special cases. Code elsewhere detects the certificate findings, and picks the variant by where the certificate is
+// served. {place} and {places} name those servers. The variants named `defect` are for a certificate that OpenSSL rejects as too weak.
 
 const REISSUE_CHECK =
   'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 
-const offeredVersions = ({ failures }: Match): readonly string[] =>
-  unique(failures.flatMap((testCase) => fact`${testCase.cell.node} offers ${listed(testCase, 'value')}` ?? []));
+/** Describes the TLS version that each failing node offers. The result of the check holds that version in the field `value`. */
+function offeredVersions({ failures }: Match): readonly string[] {
+  const descriptions = failures.map((testCase) => fact`${testCase.cell.node} offers ${listed(testCase, 'value')}`);
+  return unique(descriptions.filter((description) => description !== undefined));
+}
 
-const inspectCertificate = ({ view, failures: [first] }: Match): string | undefined => first && showCertificate(view, first.cell);
+/** Returns a command that shows the certificate of the server in the first failed test case. */
+const inspectCertificate = ({ view, failures: [firstFailure] }: Match): string | undefined =>
+  firstFailure && showCertificate(view, firstFailure.cell);
 
 export const certificateExpired = {
   id: 'certificate-expired',
@@ -92,9 +98,11 @@ export const tlsDiffers = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck: 'Compare the TLS settings in front of this node (versions, a listener without TLS) with those of the others.',
+  // Selects the failed test cases by result code, for each node. `facts` is the evidence, and `next` is a command for the user to run.
   detect: {
     component: 'node',
     codes: ['tls-differs'],
+    // `tie` means that no version has a majority. The variant `no-majority` handles that case.
     where: (testCase) => !flag(testCase, 'tie'),
     facts: ({ failures }) => [fact`${nodeNames(failures)} offers ${listed(failures, 'value')}`],
     next: inspectCertificate,

@@ -1,15 +1,19 @@
 import type { Hypothesis } from './hypotheses.js';
 import type { ShareTable } from './members.js';
 
+// A hypothesis is a candidate cause of failures, such as "node 2". A stratum is a set of requests with the same node, route and so on.
+// The "share" of a hypothesis in a stratum is the probability that those requests were exposed to the cause.
+
 /** Returns a deterministic pseudo-random weight in [0, 1) for a stratum. */
 function randomWeight(stratum: number, seed: number): number {
+  // This is an integer hash. Its constants only mix the bits.
   let mixed = Math.imul(stratum + seed, 0x9e3779b1);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
   return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
 }
 
-/** A hypothesis with its fingerprint: 2 random projections of its exposure shares. */
+/** A hypothesis with a fingerprint of its shares: `first` and `second` are 2 independent random projections. */
 export interface Projected {
   readonly hypothesis: Hypothesis;
   readonly first: number;
@@ -18,20 +22,28 @@ export interface Projected {
   readonly largest: number;
 }
 
-/** Computes 2 weighted means of the random weights. Two hypotheses get equal means only if they have proportional shares of the same strata. */
-function project(hypothesis: Hypothesis, weights: readonly Float64Array[], values: readonly number[]): Projected {
+/** Computes the fingerprint: the mean of each set of random weights, weighted by the shares. Proportional shares give equal means. */
+function project(hypothesis: Hypothesis, weights: readonly Float64Array[], shareValues: readonly number[]): Projected {
   const { strata, shares } = hypothesis.members;
   const [firstWeights, secondWeights] = weights;
-  let [sum, first, second, largest] = [0, 0, 0, 0];
+  let shareSum = 0;
+  let first = 0;
+  let second = 0;
+  let largest = 0;
   for (let index = 0; index < strata.length; index += 1) {
-    const share = values[shares[index] ?? 0] ?? 0;
-    sum += share;
-    first += share * (firstWeights?.[strata[index] ?? 0] ?? 0);
-    second += share * (secondWeights?.[strata[index] ?? 0] ?? 0);
+    const stratum = strata[index] ?? 0;
+    const shareIndex = shares[index] ?? 0;
+    const share = shareValues[shareIndex] ?? 0;
+    shareSum += share;
+    first += share * (firstWeights?.[stratum] ?? 0);
+    second += share * (secondWeights?.[stratum] ?? 0);
     if (share > largest) largest = share;
   }
-  return { hypothesis, first: first / sum, second: second / sum, largest };
+  return { hypothesis, first: first / shareSum, second: second / shareSum, largest };
 }
+
+/** Two arbitrary seeds, one for each projection. */
+const SEEDS = [0x10001, 0x20002];
 
 const ROUNDING_TOLERANCE = 1e-11;
 
@@ -44,18 +56,19 @@ export function groupAliasedHypotheses(
   stratumCount: number,
   shares: ShareTable,
 ): readonly (readonly Projected[])[] {
-  const weights = [1, 2].map((seed) => Float64Array.from({ length: stratumCount }, (_, stratum) => randomWeight(stratum, seed * 0x10001)));
-  const classes: Projected[][] = [];
+  const weights = SEEDS.map((seed) => Float64Array.from({ length: stratumCount }, (_, stratum) => randomWeight(stratum, seed)));
+  const groups: Projected[][] = [];
   const projections = hypotheses.map((hypothesis) => project(hypothesis, weights, shares.values));
+  // After sorting, equal fingerprints are adjacent.
   for (const projection of projections.toSorted((a, b) => a.first - b.first)) {
-    const last = classes.at(-1);
-    const [representative] = last ?? [];
+    const currentGroup = groups.at(-1);
+    const [representative] = currentGroup ?? [];
     const isSame =
       representative !== undefined &&
       projection.first - representative.first < ROUNDING_TOLERANCE &&
       Math.abs(projection.second - representative.second) < ROUNDING_TOLERANCE;
-    if (isSame) last?.push(projection);
-    else classes.push([projection]);
+    if (isSame) currentGroup?.push(projection);
+    else groups.push([projection]);
   }
-  return classes;
+  return groups;
 }

@@ -3,20 +3,23 @@ import type { Model } from './models.js';
 import { marginalPosterior, type WeightedModel } from './posterior.js';
 import type { HypothesisGroup } from './suspects.js';
 
+// A suspect is a possible cause of failures, and its `parts` are the components that it blames. A model is a set of suspects that together
+// explain all failures. A rival is a suspect that another plausible model names instead. "Log evidence" is a model's log marginal likelihood.
+
 /** The confidence that a suspect is a cause, and the alternatives to it. */
 export interface SuspectAssessment {
   readonly suspect: HypothesisGroup;
   readonly isSure: boolean;
-  /** The fraction of the exposed requests that it fails. */
+  /** The fraction of the requests exposed to the suspect that fail because of it. */
   readonly rate: number;
-  /** Its posterior probability. */
+  /** The posterior probability that the suspect is a cause. */
   readonly share: number;
   readonly rivals: readonly HypothesisGroup[];
 }
 
-/** A cause is reported without rivals if it reaches this posterior probability and leads by the margin below. */
+/** A suspect is certain if it reaches this posterior probability and also leads by MIN_LOG_EVIDENCE_MARGIN. */
 const MIN_SURE_POSTERIOR = 0.98;
-/** The lead in log evidence that is required over every model without the cause. The prior's preference for simple models does not count. */
+/** The required lead over the models without the suspect. Log evidence is used, so that the prior cannot create the lead. */
 const MIN_LOG_EVIDENCE_MARGIN = 1.5;
 /** A model whose log evidence is lower by this much (a Bayes factor of 20) is ruled out. */
 const RULED_OUT_LOG_EVIDENCE = 3;
@@ -27,12 +30,12 @@ const MAX_RIVALS = 12;
 
 /** Returns the suspects that other plausible models name and the best model does not, with their posterior probabilities, highest first. */
 function rivalsIn(others: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
-  const named = new Set(best.suspects.flatMap(({ parts }) => parts));
+  const blamedByBest = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
-  for (const { model, share } of others) {
+  for (const { model, share: posterior } of others) {
     if (model.logEvidence < best.logEvidence - RULED_OUT_LOG_EVIDENCE) continue;
-    const newSuspects = model.suspects.filter(({ parts }) => parts.some((part) => !named.has(part)));
-    for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + share);
+    const newSuspects = model.suspects.filter(({ parts }) => parts.some((part) => !blamedByBest.has(part)));
+    for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + posterior);
   }
   return [...rivals].toSorted(([, a], [, b]) => b - a);
 }
@@ -40,28 +43,31 @@ function rivalsIn(others: readonly WeightedModel[], best: Model): readonly (read
 /**
  * Assesses one suspect of the best model (the most probable set of causes) by comparing that model with the others.
  *
- * @param certainty the probability that a group has exactly the right members; 1 for other suspects
+ * @param certainty if the suspect is a group of nodes, the probability that the group has exactly the right members; otherwise 1
  */
 export function assessSuspect(
   suspect: HypothesisGroup,
   best: Model,
-  weighed: readonly WeightedModel[],
+  weightedModels: readonly WeightedModel[],
   certainty: number,
 ): SuspectAssessment {
-  const share = Math.min(certainty, ...suspect.parts.map((part) => marginalPosterior(part, weighed)));
-  const rate = FAILURE_RATES[best.rates[best.suspects.indexOf(suspect)] ?? 0] ?? 0;
-  const others = weighed.filter(({ model, parts }) => model !== best && !suspect.parts.every((part) => parts.has(part)));
-  const hasCloseCompetitor = others.some(
+  const share = Math.min(certainty, ...suspect.parts.map((part) => marginalPosterior(part, weightedModels)));
+  const rateIndex = best.rates[best.suspects.indexOf(suspect)] ?? 0;
+  const rate = FAILURE_RATES[rateIndex] ?? 0;
+  const modelsWithoutSuspect = weightedModels.filter(
+    ({ model, parts }) => model !== best && !suspect.parts.every((part) => parts.has(part)),
+  );
+  const hasCloseCompetitor = modelsWithoutSuspect.some(
     ({ model }) => model.suspects.length <= best.suspects.length && model.logEvidence > best.logEvidence - MIN_LOG_EVIDENCE_MARGIN,
   );
   if (share >= MIN_SURE_POSTERIOR && !hasCloseCompetitor) return { suspect, isSure: true, rate, share, rivals: [] };
   const rivals: HypothesisGroup[] = [];
-  let covered = share;
-  for (const [rival, posterior] of rivalsIn(others, best)) {
-    const isEnough = covered >= CREDIBLE_SET_POSTERIOR && rivals.length > 0;
+  let cumulativePosterior = share;
+  for (const [rival, posterior] of rivalsIn(modelsWithoutSuspect, best)) {
+    const isEnough = cumulativePosterior >= CREDIBLE_SET_POSTERIOR && rivals.length > 0;
     if (isEnough || posterior < MIN_RIVAL_POSTERIOR || rivals.length >= MAX_RIVALS) break;
     rivals.push(rival);
-    covered += posterior;
+    cumulativePosterior += posterior;
   }
   return { suspect, isSure: false, rate, share, rivals };
 }

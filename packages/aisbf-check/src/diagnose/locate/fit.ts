@@ -2,6 +2,9 @@ import { FAILURE_RATES, logPriorOfNoises, logPriorOfRates, NOISE_RATES } from '.
 import { logSumExp } from './log-sum.js';
 import type { Patterns } from './patterns.js';
 
+// Estimates how often each suspect (a possible cause) makes a request fail, and how often requests fail without a cause (noise).
+// The input is failure counts by "pattern": a pool of requests that have the same probability (`share`) of exposure to each suspect.
+
 /** The result of fitting a failure rate to each suspect, and a background noise rate, to the observed counts. */
 export interface Fit {
   /** The index in {@link FAILURE_RATES} of each suspect's most probable rate. */
@@ -15,7 +18,7 @@ export interface Fit {
 /** The parameter grid has one axis for each suspect, numbered from 0, and this one for the noise. */
 const NOISE_AXIS = -1;
 
-/** A point of the grid. */
+/** A point of the grid. Its numbers are indexes in FAILURE_RATES and NOISE_RATES. */
 interface Point {
   readonly rates: number[];
   noise: number;
@@ -25,24 +28,31 @@ interface Point {
  * Returns the log-likelihood at each value of one axis, with the other parameters fixed at the given point. A request passes only if neither
  * noise nor any suspect fails it: the noisy-OR model of Pearl (1988), Probabilistic Reasoning in Intelligent Systems, 4.3.2.
  */
-function logLikelihoodsAlong(axis: number, { rates, noise }: Point, { count, suspects, shares, failed, passed }: Patterns): Float64Array {
+function logLikelihoodsAlong(axis: number, { rates, noise }: Point, patterns: Patterns): Float64Array {
+  const { count: patternCount, suspects: suspectCount, shares, failed, passed } = patterns;
   const grid = axis === NOISE_AXIS ? NOISE_RATES : FAILURE_RATES;
   const logs = new Float64Array(grid.length);
-  for (let pattern = 0; pattern < count; pattern += 1) {
+  for (let pattern = 0; pattern < patternCount; pattern += 1) {
+    // The probability that a request passes everything except the parameter of this axis.
     let otherPassChance = axis === NOISE_AXIS ? 1 : 1 - (NOISE_RATES[noise] ?? 0);
-    for (let suspect = 0; suspect < suspects; suspect += 1) {
-      if (suspect !== axis) otherPassChance *= 1 - (FAILURE_RATES[rates[suspect] ?? 0] ?? 0) * (shares[pattern * suspects + suspect] ?? 0);
+    for (let suspect = 0; suspect < suspectCount; suspect += 1) {
+      if (suspect === axis) continue;
+      const failureRate = FAILURE_RATES[rates[suspect] ?? 0] ?? 0;
+      const exposure = shares[pattern * suspectCount + suspect] ?? 0;
+      otherPassChance *= 1 - failureRate * exposure;
     }
-    const share = axis === NOISE_AXIS ? 1 : (shares[pattern * suspects + axis] ?? 0);
-    const [failures, successes] = [failed[pattern] ?? 0, passed[pattern] ?? 0];
+    const share = axis === NOISE_AXIS ? 1 : (shares[pattern * suspectCount + axis] ?? 0);
+    const failures = failed[pattern] ?? 0;
+    const successes = passed[pattern] ?? 0;
+    // Requests that were not exposed add the same term at every value of the axis.
     if (share === 0) {
       const constantTerm = (failures > 0 ? failures * Math.log(1 - otherPassChance) : 0) + successes * Math.log(otherPassChance);
-      for (let at = 0; at < grid.length; at += 1) logs[at] = (logs[at] ?? 0) + constantTerm;
+      for (let index = 0; index < grid.length; index += 1) logs[index] = (logs[index] ?? 0) + constantTerm;
       continue;
     }
-    for (let at = 0; at < grid.length; at += 1) {
-      const passChance = otherPassChance * (1 - (grid[at] ?? 0) * share);
-      logs[at] = (logs[at] ?? 0) + (failures > 0 ? failures * Math.log(1 - passChance) : 0) + successes * Math.log(passChance);
+    for (let index = 0; index < grid.length; index += 1) {
+      const passChance = otherPassChance * (1 - (grid[index] ?? 0) * share);
+      logs[index] = (logs[index] ?? 0) + (failures > 0 ? failures * Math.log(1 - passChance) : 0) + successes * Math.log(passChance);
     }
   }
   return logs;
@@ -50,23 +60,26 @@ function logLikelihoodsAlong(axis: number, { rates, noise }: Point, { count, sus
 
 const priorOf = (axis: number): Float64Array => (axis === NOISE_AXIS ? logPriorOfNoises : logPriorOfRates);
 
+/** Adds the log prior of the axis to the log-likelihoods, in place. */
 function withPrior(logs: Float64Array, axis: number): Float64Array {
   const prior = priorOf(axis);
-  for (let at = 0; at < logs.length; at += 1) logs[at] = (logs[at] ?? 0) + (prior[at] ?? 0);
+  for (let index = 0; index < logs.length; index += 1) logs[index] = (logs[index] ?? 0) + (prior[index] ?? 0);
   return logs;
 }
 
 function argMax(values: Float64Array): number {
   let best = 0;
-  for (let at = 1; at < values.length; at += 1) if ((values[at] ?? 0) > (values[best] ?? 0)) best = at;
+  for (let index = 1; index < values.length; index += 1) if ((values[index] ?? 0) > (values[best] ?? 0)) best = index;
   return best;
 }
 
 const MAX_ROUNDS = 15;
+/** The index in NOISE_RATES at which the search begins. */
+const INITIAL_NOISE_INDEX = 2;
 
-/** Maximizes the posterior by coordinate ascent. `height` is the log posterior at the result. */
+/** Maximizes the posterior by coordinate ascent, with every suspect starting at the rate index `start`. `height` is the log posterior reached. */
 function coordinateAscent(start: number, patterns: Patterns): { readonly point: Point; readonly height: number } {
-  const point: Point = { rates: Array.from({ length: patterns.suspects }, () => start), noise: 2 };
+  const point: Point = { rates: Array.from({ length: patterns.suspects }, () => start), noise: INITIAL_NOISE_INDEX };
   let height = Number.NEGATIVE_INFINITY;
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     let hasMoved = false;
@@ -87,13 +100,16 @@ function coordinateAscent(start: number, patterns: Patterns): { readonly point: 
 
 /** Fits the failure rates and the noise on a grid. With several suspects the likelihood can have several local maxima, so 2 starts are tried. */
 export function fitRates(patterns: Patterns): Fit {
-  const middle = FAILURE_RATES.length >> 1;
+  const middle = Math.floor(FAILURE_RATES.length / 2);
   const starts = patterns.suspects > 1 ? [FAILURE_RATES.length - 1, middle] : [middle];
-  const { point } = starts.map((start) => coordinateAscent(start, patterns)).reduce((best, one) => (one.height > best.height ? one : best));
-  // The integral is approximated by treating the axes as independent around the maximum.
-  const noise = logLikelihoodsAlong(NOISE_AXIS, point, patterns);
-  const best = noise[point.noise] ?? 0;
+  const maxima = starts.map((start) => coordinateAscent(start, patterns));
+  const { point } = maxima.reduce((highest, maximum) => (maximum.height > highest.height ? maximum : highest));
+  // The evidence is an integral over the grid. It is approximated as the height of the peak times its width along each axis.
+  const logPeak = logLikelihoodsAlong(NOISE_AXIS, point, patterns)[point.noise] ?? 0;
   const axes = [NOISE_AXIS, ...point.rates.keys()];
-  const widths = axes.map((axis) => logSumExp(withPrior(logLikelihoodsAlong(axis, point, patterns), axis)) - best);
-  return { ...point, logEvidence: widths.reduce((sum, width) => sum + width, best) };
+  const logWidths = axes.map((axis) => {
+    const logPosteriors = withPrior(logLikelihoodsAlong(axis, point, patterns), axis);
+    return logSumExp(logPosteriors) - logPeak;
+  });
+  return { ...point, logEvidence: logWidths.reduce((sum, logWidth) => sum + logWidth, logPeak) };
 }

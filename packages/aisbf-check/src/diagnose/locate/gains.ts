@@ -4,6 +4,10 @@ import type { Model, Models } from './models.js';
 import type { Partition } from './patterns.js';
 import type { Strata } from './strata.js';
 
+// A model is a set of causes that explains failed requests. This file estimates quickly how much one more cause would improve a model.
+// A stratum is a set of requests with the same node, route and so on. The `Members` of a cause are the strata that are exposed to it, each with
+// a probability of exposure (its "share"), stored as an index in the `ShareTable`. A pattern pools strata that a model treats alike.
+
 /** Estimates the gain in log-likelihood from adding one more cause to a model, without refitting the model. */
 export interface Gains {
   /** Returns the gain at each failure rate for a cause that covers these strata. Reuses the buffer `gains` if it is given. */
@@ -14,34 +18,40 @@ export interface Gains {
 
 /** Returns the log-likelihood of a cause's passed requests at each failure rate. It does not depend on the other causes. */
 function logLikelihoodOfPasses<F extends string>({ strata, shares }: Members, { passed }: Strata<F>, { values }: ShareTable): Float64Array {
-  const byShare = new Float64Array(values.length);
-  for (let at = 0; at < strata.length; at += 1) {
-    const share = shares[at] ?? 0;
-    byShare[share] = (byShare[share] ?? 0) + (passed[strata[at] ?? 0] ?? 0);
+  const passesByShareIndex = new Float64Array(values.length);
+  for (let index = 0; index < strata.length; index += 1) {
+    const shareIndex = shares[index] ?? 0;
+    const stratum = strata[index] ?? 0;
+    passesByShareIndex[shareIndex] = (passesByShareIndex[shareIndex] ?? 0) + (passed[stratum] ?? 0);
   }
   const logLikelihoods = new Float64Array(FAILURE_RATES.length);
-  byShare.forEach((count, share) => {
-    if (count === 0) return;
-    FAILURE_RATES.forEach((rate, at) => {
-      logLikelihoods[at] = (logLikelihoods[at] ?? 0) + count * Math.log(1 - rate * (values[share] ?? 0));
+  passesByShareIndex.forEach((passCount, shareIndex) => {
+    if (passCount === 0) return;
+    const share = values[shareIndex] ?? 0;
+    FAILURE_RATES.forEach((rate, rateIndex) => {
+      logLikelihoods[rateIndex] = (logLikelihoods[rateIndex] ?? 0) + passCount * Math.log(1 - rate * share);
     });
   });
   return logLikelihoods;
 }
 
-/** The noise has a lower bound, because otherwise one random failure would rule out every model. */
-const [MIN_NOISE, MAX_NOISE] = [0.003, 0.02];
+/** Bounds for the noise, the rate of failures without a cause. Without the lower one, a single random failure would rule out every model. */
+const MIN_NOISE = 0.003;
+const MAX_NOISE = 0.02;
 
 const noiseOf = ({ noise }: Model): number => Math.min(Math.max(NOISE_RATES[noise] ?? 0, MIN_NOISE), MAX_NOISE);
 
 /** Returns the probability that a request passes under the model, for each exposure pattern. */
-const passChances = (model: Model, { patterns: { count, suspects, shares } }: Partition): Float64Array =>
-  Float64Array.from({ length: count }, (_, pattern) =>
-    model.rates.reduce(
-      (chance, rate, suspect) => chance * (1 - (FAILURE_RATES[rate] ?? 0) * (shares[pattern * suspects + suspect] ?? 0)),
-      1 - noiseOf(model),
-    ),
-  );
+function passChances(model: Model, { patterns }: Partition): Float64Array {
+  return Float64Array.from({ length: patterns.count }, (_, pattern) => {
+    let passChance = 1 - noiseOf(model);
+    model.rates.forEach((rateIndex, suspect) => {
+      const share = patterns.shares[pattern * patterns.suspects + suspect] ?? 0;
+      passChance *= 1 - (FAILURE_RATES[rateIndex] ?? 0) * share;
+    });
+    return passChance;
+  });
+}
 
 /** Returns a function that creates the {@link Gains} estimator for any model of one run. */
 export function gainsFor<F extends string>(models: Models, strata: Strata<F>, shares: ShareTable) {
@@ -54,44 +64,47 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
   return (model: Model): Gains => {
     const partition = models.partitionOf(model);
     const chances = passChances(model, partition);
-    // Node groups add to the share table later. That is safe, because gains are never computed for a whole group.
-    const width = shares.values.length;
+    // The share table can still grow when groups of nodes are formed. That is safe, because gains are never computed for such a group.
+    const shareCount = shares.values.length;
     // There is one row for each combination of pattern and share. It holds the gain from one failure at each rate.
     const rows: Float64Array[] = [];
     const rowAt = (rowIndex: number): Float64Array => {
       const cached = rows[rowIndex];
       if (cached !== undefined) return cached;
-      const chance = chances[Math.floor(rowIndex / width)] ?? 0;
-      const share = shares.values[rowIndex % width] ?? 0;
-      const row = Float64Array.from(FAILURE_RATES, (rate) => Math.log((1 - chance * (1 - rate * share)) / (1 - chance)));
+      const passChance = chances[Math.floor(rowIndex / shareCount)] ?? 0;
+      const share = shares.values[rowIndex % shareCount] ?? 0;
+      // The log of the ratio between the probabilities of a failure with and without the new cause.
+      const row = Float64Array.from(FAILURE_RATES, (rate) => Math.log((1 - passChance * (1 - rate * share)) / (1 - passChance)));
       rows[rowIndex] = row;
       return row;
     };
     // The strata of a cause fall into few rows, so their failures are summed by row first.
-    const sums = new Float64Array(chances.length * width);
-    const touched = new Int32Array(sums.length);
-    const of: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
-      let count = 0;
-      for (let at = 0; at < members.failing; at += 1) {
-        const stratum = members.strata[at] ?? 0;
-        const rowIndex = (partition.of[stratum] ?? 0) * width + (members.shares[at] ?? 0);
-        const sum = sums[rowIndex] ?? 0;
+    const failuresByRow = new Float64Array(chances.length * shareCount);
+    const usedRows = new Int32Array(failuresByRow.length);
+    const estimateGains: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
+      let usedRowCount = 0;
+      for (let index = 0; index < members.failing; index += 1) {
+        const stratum = members.strata[index] ?? 0;
+        const pattern = partition.of[stratum] ?? 0;
+        const rowIndex = pattern * shareCount + (members.shares[index] ?? 0);
+        const sum = failuresByRow[rowIndex] ?? 0;
         if (sum === 0) {
-          touched[count] = rowIndex;
-          count += 1;
+          usedRows[usedRowCount] = rowIndex;
+          usedRowCount += 1;
         }
-        sums[rowIndex] = sum + (strata.failed[stratum] ?? 0);
+        failuresByRow[rowIndex] = sum + (strata.failed[stratum] ?? 0);
       }
       gains.set(cachedPassTerm(members));
-      for (let at = 0; at < count; at += 1) {
-        const rowIndex = touched[at] ?? 0;
+      for (let index = 0; index < usedRowCount; index += 1) {
+        const rowIndex = usedRows[index] ?? 0;
         const row = rowAt(rowIndex);
-        const failed = sums[rowIndex] ?? 0;
-        sums[rowIndex] = 0;
+        const failed = failuresByRow[rowIndex] ?? 0;
+        // The buffer is cleared for the next call.
+        failuresByRow[rowIndex] = 0;
         for (let rate = 0; rate < gains.length; rate += 1) gains[rate] = (gains[rate] ?? 0) + failed * (row[rate] ?? 0);
       }
       return gains;
     };
-    return { of, perFailure: -Math.log(noiseOf(model)) };
+    return { of: estimateGains, perFailure: -Math.log(noiseOf(model)) };
   };
 }

@@ -2,11 +2,17 @@ import type { Hypothesis } from './hypotheses.js';
 import type { Members, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
-/** A level (such as one node) that may fail together with other levels of its factor. A stratum is a set of requests with the same levels. */
+// Supports the search for components that fail as a group, such as 3 of 20 nodes. A factor is a kind of component (node), and a level is one
+// component of that kind (aisbf-2). A stratum is a set of requests with the same levels. A share is the probability that a stratum's requests
+// were exposed to a level. Strata with failures have the lowest indexes, and `failing` is their number.
+
+/** A level that may fail together with other levels of its factor. */
 export interface GroupLevel {
+  /** The index of the level in `Strata.levels`. */
   readonly level: number;
+  /** The strata that are exposed to the level. */
   readonly members: Members;
-  /** The strata of `members` in which this factor's level is known. The others are no evidence of who belongs to a group. */
+  /** The strata of `members` that are known to have this level. Strata whose level was only guessed are no evidence about a group. */
   readonly known: Members;
 }
 
@@ -16,16 +22,15 @@ export function groupLevels<F extends string>(
   hypotheses: readonly Hypothesis[],
   { levels, guesses, failing }: Strata<F>,
 ): readonly GroupLevel[] {
-  const isGuessed = guesses.map((all) => all.some(({ level }) => levels[level]?.factor === factor));
-  return hypotheses.flatMap(({ levels: [level, another], members }) => {
-    if (level === undefined || another !== undefined || levels[level]?.factor !== factor) return [];
-    const isKnown = (_: number, at: number): boolean => isGuessed[members.strata[at] ?? 0] === false;
-    const strata = members.strata.filter(isKnown);
-    return {
-      level,
-      members,
-      known: { strata, shares: members.shares.filter(isKnown), failing: strata.filter((stratum) => stratum < failing).length },
-    };
+  const isGuessedByStratum = guesses.map((stratumGuesses) => stratumGuesses.some(({ level }) => levels[level]?.factor === factor));
+  return hypotheses.flatMap(({ levels: [level, secondLevel], members }) => {
+    // Only the hypotheses about a single level of this factor are candidates.
+    const isSingleLevel = level !== undefined && secondLevel === undefined;
+    if (!isSingleLevel || levels[level]?.factor !== factor) return [];
+    const isKnown = (_: number, index: number): boolean => isGuessedByStratum[members.strata[index] ?? 0] === false;
+    const knownStrata = members.strata.filter(isKnown);
+    const failingCount = knownStrata.filter((stratum) => stratum < failing).length;
+    return { level, members, known: { strata: knownStrata, shares: members.shares.filter(isKnown), failing: failingCount } };
   });
 }
 
@@ -36,11 +41,12 @@ export function unionOfGroupLevels<F extends string>(
   shares: ShareTable,
 ): Members {
   const fullShareIndex = shares.indexOf(1);
-  const sums = new Float64Array(size);
+  const shareByStratum = new Float64Array(size);
   for (const { members } of levels) {
-    for (let at = 0; at < members.strata.length; at += 1) {
-      const stratum = members.strata[at] ?? 0;
-      sums[stratum] = (sums[stratum] ?? 0) + (shares.values[members.shares[at] ?? 0] ?? 0);
+    for (let index = 0; index < members.strata.length; index += 1) {
+      const stratum = members.strata[index] ?? 0;
+      const share = shares.values[members.shares[index] ?? 0] ?? 0;
+      shareByStratum[stratum] = (shareByStratum[stratum] ?? 0) + share;
     }
   }
   const exposedStrata = new Int32Array(size);
@@ -48,7 +54,7 @@ export function unionOfGroupLevels<F extends string>(
   let count = 0;
   let failingCount = 0;
   for (let stratum = 0; stratum < size; stratum += 1) {
-    const share = sums[stratum] ?? 0;
+    const share = shareByStratum[stratum] ?? 0;
     if (share === 0) continue;
     exposedStrata[count] = stratum;
     shareIndexes[count] = share === 1 ? fullShareIndex : shares.indexOf(Math.min(1, share));

@@ -7,6 +7,9 @@ import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import { failuresOf, type HypothesisGroup } from './suspects.js';
 
+// Searches for components that fail as a group. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
+// A "gain" is the increase in log-likelihood from assuming one more cause. Every `rate` in this file is an index in FAILURE_RATES.
+
 /** `doubt` is the probability that a level was wrongly included in a group, or wrongly excluded from it. */
 export interface Membership {
   readonly level: number;
@@ -40,49 +43,61 @@ export function groupsOf<F extends string>(
   logPrior: number,
 ): Groups {
   const levels = groupLevels(factor, hypotheses, strata);
+  // A group has at least 2 levels, and never all of them.
   const possibleSizeCount = levels.length - 2;
-  const priors = levels.map((_, size) => logPrior - Math.log(possibleSizeCount) - logBinomial(levels.length, size));
+  // The prior is spread evenly over the sizes, and then over the groups of each size.
+  const logPriorBySize = levels.map((_, size) => logPrior - Math.log(possibleSizeCount) - logBinomial(levels.length, size));
   const cache = new Map<string, HypothesisGroup>();
+  /** Returns the suspect (a possible cause) for a group. The same group always gives the same object. */
   const suspectOf = (members: readonly GroupLevel[]): HypothesisGroup => {
     const id = groupKey(members);
     const known = cache.get(id);
     if (known !== undefined) return known;
     const sortedLevels = members.map(({ level }) => level).toSorted((a, b) => a - b);
-    const touched = unionOfGroupLevels(members, strata, shares);
+    const exposedStrata = unionOfGroupLevels(members, strata, shares);
     const suspect = {
       id,
       parts: sortedLevels.map(String),
       alternatives: [sortedLevels],
-      members: touched,
-      failures: failuresOf(touched, strata.failed),
-      logPrior: priors[members.length] ?? 0,
+      members: exposedStrata,
+      failures: failuresOf(exposedStrata, strata.failed),
+      logPrior: logPriorBySize[members.length] ?? 0,
     };
     cache.set(id, suspect);
     return suspect;
   };
   const bestGroupAtRate = (rate: number, gains: readonly Float64Array[]) => {
     const ranked = levels.map((level, index) => ({ level, gain: gains[index]?.[rate] ?? 0 })).toSorted((a, b) => b.gain - a.gain);
-    let [sum, gain, size] = [0, Number.NEGATIVE_INFINITY, 0];
-    for (let count = 1; count < levels.length; count += 1) {
-      sum += ranked[count - 1]?.gain ?? 0;
-      const score = sum + (priors[count] ?? 0);
-      if (count > 1 && score > gain) [gain, size] = [score, count];
+    let gainSum = 0;
+    let bestScore = Number.NEGATIVE_INFINITY;
+    let bestSize = 0;
+    for (let size = 1; size < levels.length; size += 1) {
+      gainSum += ranked[size - 1]?.gain ?? 0;
+      const score = gainSum + (logPriorBySize[size] ?? 0);
+      if (size > 1 && score > bestScore) {
+        bestScore = score;
+        bestSize = size;
+      }
     }
-    return { members: ranked.slice(0, size).map(({ level }) => level), gain: gain + (logPriorOfRates[rate] ?? 0) };
+    return { members: ranked.slice(0, bestSize).map(({ level }) => level), gain: bestScore + (logPriorOfRates[rate] ?? 0) };
   };
   return {
-    membershipsOf: ({ parts }, rate, gains) => {
-      const logOdds = Math.log((parts.length + 0.5) / (levels.length - parts.length + 0.5));
-      return levels.map(({ level, known }) => {
-        const membershipLogOdds = (gains.of(known)[rate] ?? 0) + logOdds;
-        return { level, doubt: 1 / (1 + Math.exp(parts.includes(String(level)) ? membershipLogOdds : -membershipLogOdds)) };
+    membershipsOf: ({ parts: memberIds }, rate, gains) => {
+      // Adding 0.5 to both counts keeps the odds finite.
+      const priorLogOdds = Math.log((memberIds.length + 0.5) / (levels.length - memberIds.length + 0.5));
+      return levels.map(({ level, known: knownStrata }) => {
+        const membershipLogOdds = (gains.of(knownStrata)[rate] ?? 0) + priorLogOdds;
+        const isMember = memberIds.includes(String(level));
+        const logOddsOfBeingRight = isMember ? membershipLogOdds : -membershipLogOdds;
+        return { level, doubt: 1 / (1 + Math.exp(logOddsOfBeingRight)) };
       });
     },
     propose: (gains) => {
       if (possibleSizeCount < 1) return [];
       const levelGains = levels.map(({ known }) => gains.of(known));
       const found = FAILURE_RATES.map((_, rate) => bestGroupAtRate(rate, levelGains)).toSorted((a, b) => b.gain - a.gain);
-      const distinct = new Map(found.toReversed().map((one) => [groupKey(one.members), one]));
+      // A Map keeps the last value of a key, so the reversal keeps the highest gain of each group.
+      const distinct = new Map(found.toReversed().map((group) => [groupKey(group.members), group]));
       return [...distinct.values()]
         .toSorted((a, b) => b.gain - a.gain)
         .slice(0, MAX_PROPOSED)

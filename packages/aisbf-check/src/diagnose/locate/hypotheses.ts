@@ -1,18 +1,24 @@
 import type { Members, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
+// Lists the candidate causes of failed requests. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
+// A stratum is a set of requests with the same levels. `Strata.met` holds the known levels of each stratum, and `Strata.guesses` the levels that
+// are only possible. A share is the probability of exposure to a level. Strata with failures come first, and `failing` is their number.
+
 /** The hypothesis that requests with all these factor levels (given as indexes) fail more often. Without levels it covers all requests. */
 export interface Hypothesis {
   /** The position in the list of hypotheses, which is ordered by simplicity and then by level. */
   readonly place: number;
   readonly levels: readonly number[];
+  /** The strata that the hypothesis covers. */
   readonly members: Members;
 }
 
-/** Collects which strata (sets of requests with the same levels) each hypothesis covers. */
+/** Collects which strata each hypothesis covers, as (hypothesis, stratum, share) entries in preallocated arrays. */
 interface HypothesisBuilder {
   /** The levels of each hypothesis, by its index. */
   readonly named: (readonly number[])[];
+  /** Adds an entry. */
   put(hypothesis: number, stratum: number, share: number): void;
   toHypotheses(failing: number): readonly Hypothesis[];
 }
@@ -23,37 +29,42 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
   const strata = new Int32Array(capacity);
   const shareIndexes = new Uint16Array(capacity);
   const fullShareIndex = shares.indexOf(1);
-  let used = 0;
+  let entryCount = 0;
   return {
     named,
     put: (hypothesis, stratum, share) => {
-      hypothesisIndexes[used] = hypothesis;
-      strata[used] = stratum;
-      shareIndexes[used] = share === 1 ? fullShareIndex : shares.indexOf(share);
-      used += 1;
+      hypothesisIndexes[entryCount] = hypothesis;
+      strata[entryCount] = stratum;
+      shareIndexes[entryCount] = share === 1 ? fullShareIndex : shares.indexOf(share);
+      entryCount += 1;
     },
     toHypotheses: (failing) => {
       // A counting sort groups the entries by hypothesis and keeps the order of the strata.
       const starts = new Int32Array(named.length + 1);
-      for (let at = 0; at < used; at += 1) starts[(hypothesisIndexes[at] ?? 0) + 1] = (starts[(hypothesisIndexes[at] ?? 0) + 1] ?? 0) + 1;
-      for (let at = 0; at < named.length; at += 1) starts[at + 1] = (starts[at + 1] ?? 0) + (starts[at] ?? 0);
-      const next = starts.slice();
-      const sorted = { strata: new Int32Array(used), shares: new Uint16Array(used) };
-      for (let at = 0; at < used; at += 1) {
-        const to = next[hypothesisIndexes[at] ?? 0] ?? 0;
-        next[hypothesisIndexes[at] ?? 0] = to + 1;
-        sorted.strata[to] = strata[at] ?? 0;
-        sorted.shares[to] = shareIndexes[at] ?? 0;
+      for (let entry = 0; entry < entryCount; entry += 1) {
+        const nextHypothesis = (hypothesisIndexes[entry] ?? 0) + 1;
+        starts[nextHypothesis] = (starts[nextHypothesis] ?? 0) + 1;
       }
-      return named.map((levels, at) => {
-        const coveredStrata = sorted.strata.subarray(starts[at], starts[at + 1]);
+      // A running sum turns the counts into the position at which the entries of each hypothesis start.
+      for (let index = 0; index < named.length; index += 1) starts[index + 1] = (starts[index + 1] ?? 0) + (starts[index] ?? 0);
+      const nextFree = starts.slice();
+      const sorted = { strata: new Int32Array(entryCount), shares: new Uint16Array(entryCount) };
+      for (let entry = 0; entry < entryCount; entry += 1) {
+        const hypothesis = hypothesisIndexes[entry] ?? 0;
+        const position = nextFree[hypothesis] ?? 0;
+        nextFree[hypothesis] = position + 1;
+        sorted.strata[position] = strata[entry] ?? 0;
+        sorted.shares[position] = shareIndexes[entry] ?? 0;
+      }
+      return named.map((levels, index) => {
+        const coveredStrata = sorted.strata.subarray(starts[index], starts[index + 1]);
         const firstPassing = coveredStrata.findIndex((stratum) => stratum >= failing);
         const members = {
           strata: coveredStrata,
-          shares: sorted.shares.subarray(starts[at], starts[at + 1]),
+          shares: sorted.shares.subarray(starts[index], starts[index + 1]),
           failing: firstPassing < 0 ? coveredStrata.length : firstPassing,
         };
-        return { place: at, levels, members };
+        return { place: index, levels, members };
       });
     },
   };
@@ -79,10 +90,14 @@ function registerPairs<F extends string>({ levels, met, failing }: Strata<F>, ad
 
 /** Returns an upper bound for the number of (hypothesis, stratum) entries. */
 function maxEntryCount<F extends string>({ size, met, guesses }: Strata<F>): number {
+  // Each stratum has 1 entry for the hypothesis about all requests.
   let sum = size;
   for (let stratum = 0; stratum < size; stratum += 1) {
     const levelCount = (met.ends[stratum] ?? 0) - (met.starts[stratum] ?? 0);
-    sum += levelCount + (levelCount * (levelCount - 1)) / 2 + (guesses[stratum]?.length ?? 0) * (levelCount + 1);
+    const pairCount = (levelCount * (levelCount - 1)) / 2;
+    // A guessed level has an entry of its own, and one for its pair with each known level.
+    const guessEntryCount = (guesses[stratum]?.length ?? 0) * (levelCount + 1);
+    sum += levelCount + pairCount + guessEntryCount;
   }
   return sum;
 }
@@ -97,16 +112,16 @@ export function hypothesesOf<F extends string>(strata: Strata<F>, shares: ShareT
   const pairOf = registerPairs(strata, addHypothesis);
   for (let stratum = 0; stratum < size; stratum += 1) {
     const [start = 0, end = 0] = [met.starts[stratum], met.ends[stratum]];
-    // Records a level and its pairs with the stratum's levels before `until`. Pairs of 2 guessed levels are too uncertain to record.
+    // Records a level, and its pair with each known level from `start` to `until`. Pairs of 2 guessed levels are too uncertain to record.
     const recordExposure = (level: number, share: number, until: number): void => {
       builder.put(singles[level] ?? 0, stratum, share);
-      for (let at = start; at < until; at += 1) {
-        const pair = pairOf(met.levels[at] ?? 0, level);
-        if (pair !== undefined) builder.put(pair, stratum, share * (met.shares[at] ?? 0));
+      for (let index = start; index < until; index += 1) {
+        const pair = pairOf(met.levels[index] ?? 0, level);
+        if (pair !== undefined) builder.put(pair, stratum, share * (met.shares[index] ?? 0));
       }
     };
     builder.put(everything, stratum, 1);
-    for (let at = start; at < end; at += 1) recordExposure(met.levels[at] ?? 0, met.shares[at] ?? 0, at);
+    for (let index = start; index < end; index += 1) recordExposure(met.levels[index] ?? 0, met.shares[index] ?? 0, index);
     for (const { level, share } of guesses[stratum] ?? []) recordExposure(level, share, end);
   }
   return builder.toHypotheses(strata.failing);

@@ -4,22 +4,29 @@ import type { Partition } from './patterns.js';
 import type { HypothesisGroup } from './suspects.js';
 
 /**
- * Returns a lookup from a stratum (requests with the same factor levels) to the suspect of the model that most likely caused its
- * failures. The lookup returns undefined if background noise is the more likely cause.
+ * Decides which suspect (possible cause) of a fitted model most likely caused the failures in each stratum. A stratum is a set of requests
+ * with the same node, route and so on. The returned lookup gives undefined if random background failures (noise) are more likely.
  *
- * The partition must be the one by all suspects of the model.
+ * The partition must come from the same model. It pools the strata into "patterns" that have the same exposure to each suspect.
  */
 export function likeliestCauseByStratum(
-  { noise, rates, suspects }: Model,
-  { of, patterns }: Partition,
+  { noise: noiseIndex, rates: rateIndexes, suspects }: Model,
+  { of: patternByStratum, patterns }: Partition,
 ): (stratum: number) => HypothesisGroup | undefined {
-  const byPattern = Array.from({ length: patterns.count }, (_, pattern) => {
-    let [likeliest, highestChance]: [HypothesisGroup | undefined, number] = [undefined, NOISE_RATES[noise] ?? 0];
-    suspects.forEach((suspect, index) => {
-      const chance = (FAILURE_RATES[rates[index] ?? 0] ?? 0) * (patterns.shares[pattern * patterns.suspects + index] ?? 0);
-      if (chance > highestChance) [likeliest, highestChance] = [suspect, chance];
-    });
+  const causeByPattern = Array.from({ length: patterns.count }, (_, pattern) => {
+    let likeliest: HypothesisGroup | undefined;
+    let highestChance: number = NOISE_RATES[noiseIndex] ?? 0;
+    for (const [index, suspect] of suspects.entries()) {
+      const failureRate = FAILURE_RATES[rateIndexes[index] ?? 0] ?? 0;
+      // `shares` is a flat matrix of exposure probabilities, with a row for each pattern and a column for each suspect.
+      const exposure = patterns.shares[pattern * patterns.suspects + index] ?? 0;
+      const chance = failureRate * exposure;
+      if (chance > highestChance) {
+        likeliest = suspect;
+        highestChance = chance;
+      }
+    }
     return likeliest;
   });
-  return (stratum) => byPattern[of[stratum] ?? 0];
+  return (stratum) => causeByPattern[patternByStratum[stratum] ?? 0];
 }

@@ -5,9 +5,13 @@ import type { Level, Observation } from './observation.js';
 import { computePosterior } from './posterior.js';
 import { stratify } from './strata.js';
 
+// The entry point of the statistical search for the causes of failed requests. Requests are compared by factors (such as node or route), and a
+// level is one value of a factor (such as aisbf-2). An observation says that `failed` out of `of` requests with the same levels failed.
+
 /** A cause affects the requests that have all these levels. Levels of the same factor are alternatives. An empty list means all requests. */
 export type LocatedCause<F extends string> = readonly Level<F>[];
 
+/** One cause that was found, and how certain it is. */
 export interface Located<F extends string> {
   /**
    * - `attributed`: no other cause explains the counts nearly as well
@@ -22,6 +26,7 @@ export interface Located<F extends string> {
   readonly doubtful: readonly Level<F>[];
   /** The fraction of the exposed requests that the cause fails. */
   readonly rate: number;
+  /** Other causes that could explain the same failures. */
   readonly rivals: readonly LocatedCause<F>[];
   /** The posterior probability of this cause. */
   readonly share: number;
@@ -33,10 +38,16 @@ export interface Located<F extends string> {
 const NEGLIGIBLE_DOUBT = 0.002;
 
 function attributeToNoise<F extends string>(observations: readonly Observation<F>[], share: number): Located<F> {
-  const failures = [...observations.keys()].filter((at) => (observations[at]?.failed ?? 0) > 0);
-  const failed = observations.reduce((sum, one) => sum + one.failed, 0);
+  const failures = [...observations.keys()].filter((index) => (observations[index]?.failed ?? 0) > 0);
+  const failed = observations.reduce((sum, observation) => sum + observation.failed, 0);
   const total = observations.reduce((sum, { of }) => sum + of, 0);
   return { kind: 'unattributed', cause: [], doubtful: [], rate: failed / total, rivals: [], share, failures };
+}
+
+function kindOf(isSure: boolean, causeLevels: readonly number[], aliasCount: number): Located<string>['kind'] {
+  if (!isSure) return 'ambiguous';
+  if (causeLevels.length === 0) return 'everything';
+  return aliasCount > 0 ? 'aliased' : 'attributed';
 }
 
 /**
@@ -44,25 +55,28 @@ function attributeToNoise<F extends string>(observations: readonly Observation<F
  * selection with a penalty for each cause, and handles simultaneous causes, partial failures and uncertain exposure. It is deterministic.
  */
 export function locate<F extends string>(observations: readonly Observation<F>[], options: LocateOptions<F>): readonly Located<F>[] {
+  // A stratum pools the observations with the same levels. `failing` counts the strata with failures.
   const strata = stratify(observations);
   if (strata.failing === 0) return [];
+  // A model is a set of suspected causes. `best` is the most probable one.
   const { models, groups, gainsOf, best } = investigate(strata, options);
-  const weighed = computePosterior(models.all());
-  if (best.suspects.length === 0) return [attributeToNoise(observations, weighed[0]?.share ?? 1)];
+  const weightedModels = computePosterior(models.all());
+  if (best.suspects.length === 0) return [attributeToNoise(observations, weightedModels[0]?.share ?? 1)];
   const rankOf = ({ factor }: Level<F>): number => options.factors.indexOf(factor);
   const levelsAt = (levels: readonly number[]): LocatedCause<F> =>
     levels.flatMap((level) => strata.levels[level] ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
-  const accountable = likeliestCauseByStratum(best, models.partitionOf(best));
-  const causeByObservation = strata.of.map((stratum) => (stratum === undefined ? undefined : accountable(stratum)));
+  const causeOfStratum = likeliestCauseByStratum(best, models.partitionOf(best));
+  const causeByObservation = strata.of.map((stratum) => (stratum === undefined ? undefined : causeOfStratum(stratum)));
   return best.suspects.map((suspect, suspectIndex): Located<F> => {
-    const modelWithoutSuspect = models.of(best.suspects.filter((one) => one !== suspect));
-    const memberships =
-      suspect.parts.length === 1 ? [] : groups.membershipsOf(suspect, best.rates[suspectIndex] ?? 0, gainsOf(modelWithoutSuspect));
+    const modelWithoutSuspect = models.of(best.suspects.filter((other) => other !== suspect));
+    const isGroup = suspect.parts.length !== 1;
+    const memberships = isGroup ? groups.membershipsOf(suspect, best.rates[suspectIndex] ?? 0, gainsOf(modelWithoutSuspect)) : [];
+    // The probability that a group has exactly the right members.
     const certainty = memberships.reduce((product, { doubt }) => product * (1 - doubt), 1);
-    const { isSure, rate, share, rivals } = assessSuspect(suspect, best, weighed, certainty);
+    const { isSure, rate, share, rivals } = assessSuspect(suspect, best, weightedModels, certainty);
     const [cause = [], ...aliases] = suspect.alternatives;
     return {
-      kind: !isSure ? 'ambiguous' : cause.length === 0 ? 'everything' : aliases.length > 0 ? 'aliased' : 'attributed',
+      kind: kindOf(isSure, cause, aliases.length),
       cause: levelsAt(cause),
       doubtful: isSure ? [] : levelsAt(memberships.filter(({ doubt }) => doubt > NEGLIGIBLE_DOUBT).map(({ level }) => level)),
       rate,

@@ -1,17 +1,20 @@
 /**
- * The strata (sets of requests with the same factor levels) that are exposed to a suspected cause, in ascending order. `shares` holds, for
- * each of them, the index of its exposure probability in {@link ShareTable.values}.
+ * The requests that are exposed to a suspected cause of failures. They are given as strata: a stratum is a set of requests with the same node,
+ * route and so on.
  */
 export interface Members {
+  /** The indexes of the exposed strata, in ascending order. */
   readonly strata: Int32Array;
+  /** For each entry of `strata`, the probability of exposure (its "share"), as an index in {@link ShareTable.values}. */
   readonly shares: Uint16Array;
   /** The number of strata that have failures. They come first. */
   readonly failing: number;
 }
 
-/** Interns exposure shares: the probabilities that a request was exposed to a cause. Few are distinct, so sums can be kept for each value. */
+/** Stores each distinct share once. There are only a few, so callers can total their counts by share index and compute once for each. */
 export interface ShareTable {
   readonly values: readonly number[];
+  /** Returns the index of a share in `values`. A new share is added first. */
   indexOf(share: number): number;
 }
 

@@ -5,26 +5,31 @@ import { dividedBy, type Partition, type Patterns, patternsWith, undivided } fro
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
+// Fits and caches models for the statistical search for the causes of failed requests. A suspect is one possible cause. A stratum is a set of
+// requests with the same node, route and so on. A partition pools the strata into patterns that have the same exposure to each suspect.
+
 /** A set of suspected causes, with their fitted failure rates, as the explanation of all failures. */
 export interface Model extends Fit {
-  /** `rates` has the same order. */
+  /** The suspects, in the same order as their failure rates in `Fit.rates`. */
   readonly suspects: readonly HypothesisGroup[];
   /** The log joint probability of the model and the data: log prior plus log evidence. */
   readonly score: number;
 }
 
 export interface Models {
+  /** Returns the fitted model with these suspects. */
   of(suspects: readonly HypothesisGroup[]): Model;
   /** Returns the model with one more suspect. */
   extended(model: Model, suspect: HypothesisGroup): Model;
-  /** Returns the strata (sets of requests with the same levels), grouped by their exposure to the model's suspects. */
+  /** Returns the partition by the model's suspects. */
   partitionOf(model: Model): Partition;
   /** Returns every model that was fitted so far. */
   all(): readonly Model[];
 }
 
+/** Adds to the log evidence the log prior of each suspect, and a penalty for each suspect after the first. */
 const scoreOf = (suspects: readonly HypothesisGroup[], logEvidence: number): number =>
-  suspects.reduce((sum, { logPrior }, at) => sum + logPrior + (at === 0 ? 0 : LOG_ANOTHER_CAUSE), logEvidence);
+  suspects.reduce((sum, { logPrior }, index) => sum + logPrior + (index === 0 ? 0 : LOG_ANOTHER_CAUSE), logEvidence);
 
 const modelKey = (suspects: readonly HypothesisGroup[]): string =>
   suspects
@@ -45,6 +50,7 @@ export function modelsOf<F extends string>(strata: Strata<F>, shares: ShareTable
     cache.set(key, newModel);
     return newModel;
   };
+  // A partition starts with all strata in one pattern, and each suspect splits it further.
   const initialPartition = undivided(strata);
   const partitionBy = (suspects: readonly HypothesisGroup[]): Partition =>
     suspects.reduce((partition, suspect) => dividedBy(partition, suspect, strata, shares), initialPartition);

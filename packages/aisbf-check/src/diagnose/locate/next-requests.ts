@@ -4,18 +4,24 @@ import type { Level, Observation } from './observation.js';
 import { computePosterior, type WeightedModel } from './posterior.js';
 import { stratify } from './strata.js';
 
+// Chooses the requests that would best reveal the cause of the failures so far. Requests are described by factors (such as node) and their
+// levels (such as aisbf-2). `met` lists the levels that a request passes through, and `unknown` the factors whose level cannot be known.
+
 /** A request that could be sent, described by the factor levels that it would be exposed to. */
 export type Candidate<F extends string> = Pick<Observation<F>, 'met' | 'unknown'>;
 
 interface AssumedCause<F extends string> {
   /** The levels, grouped by factor. A request is exposed to the cause if it has one level of each group. */
   readonly levels: readonly (readonly Level<F>[])[];
+  /** The fraction of the exposed requests that fail. */
   readonly rate: number;
 }
 
-/** One explanation of the failures. `share` is its posterior probability. */
+/** One explanation of the failures, from which the outcome of a new request can be predicted. */
 interface Forecast<F extends string> {
+  /** The posterior probability of this explanation. */
   readonly share: number;
+  /** The fraction of requests that fail without a cause. */
   readonly noise: number;
   readonly causes: readonly AssumedCause<F>[];
 }
@@ -28,36 +34,40 @@ const MAX_FORECASTS = 48;
 const byFactor = <F extends string>(levels: readonly Level<F>[]): readonly (readonly Level<F>[])[] =>
   [...new Set(levels.map(({ factor }) => factor))].map((factor) => levels.filter((one) => one.factor === factor));
 
-/** Expands a model into one forecast for each combination of aliased causes, because a new request may distinguish them. */
+/**
+ * Expands a model (a set of suspects) into forecasts. A suspect may stand for several aliased causes, which no request so far distinguishes.
+ * A new request may distinguish them, so each combination gets its own forecast.
+ */
 function forecastsOf<F extends string>({ model, share }: WeightedModel, levels: readonly Level<F>[]): readonly Forecast<F>[] {
   const noise = NOISE_RATES[model.noise] ?? 0;
-  return model.suspects.reduce<readonly Forecast<F>[]>(
-    (forecasts, { alternatives }, suspectIndex) => {
-      const aliasedCauses = alternatives.slice(0, MAX_ALTERNATIVES).map((places) => ({
-        levels: byFactor(places.flatMap((place) => levels[place] ?? [])),
-        rate: FAILURE_RATES[model.rates[suspectIndex] ?? 0] ?? 0,
-      }));
-      return forecasts.flatMap((one) =>
-        aliasedCauses.map((cause) => ({ ...one, share: one.share / aliasedCauses.length, causes: [...one.causes, cause] })),
-      );
-    },
-    [{ share, noise, causes: [] }],
-  );
+  let forecasts: readonly Forecast<F>[] = [{ share, noise, causes: [] }];
+  for (const [suspectIndex, { alternatives }] of model.suspects.entries()) {
+    const rate = FAILURE_RATES[model.rates[suspectIndex] ?? 0] ?? 0;
+    const aliasedCauses = alternatives.slice(0, MAX_ALTERNATIVES).map((levelIndexes) => ({
+      levels: byFactor(levelIndexes.flatMap((index) => levels[index] ?? [])),
+      rate,
+    }));
+    forecasts = forecasts.flatMap((forecast) =>
+      aliasedCauses.map((cause) => ({ ...forecast, share: forecast.share / aliasedCauses.length, causes: [...forecast.causes, cause] })),
+    );
+  }
+  return forecasts;
 }
 
 /** Returns the probability that a request is exposed to a cause. */
 function exposureProbability<F extends string>(
   { met, unknown = [] }: Candidate<F>,
   { levels }: AssumedCause<F>,
-  sizes: ReadonlyMap<F, number>,
+  levelCountByFactor: ReadonlyMap<F, number>,
 ): number {
   return levels.reduce((product, factorLevels) => {
     const [first] = factorLevels;
     if (first === undefined || product === 0) return product;
+    // If the request's level is unknown, each level of the factor is equally likely.
     if (unknown.includes(first.factor))
-      return product * Math.min(1, factorLevels.length / (sizes.get(first.factor) ?? factorLevels.length));
-    const shares = met.filter((one) => factorLevels.some(({ factor, level }) => one.factor === factor && one.level === level));
-    const exposure = shares.reduce((sum, { share = 1 }) => sum + share, 0);
+      return product * Math.min(1, factorLevels.length / (levelCountByFactor.get(first.factor) ?? factorLevels.length));
+    const matchingLevels = met.filter((one) => factorLevels.some(({ factor, level }) => one.factor === factor && one.level === level));
+    const exposure = matchingLevels.reduce((sum, { share = 1 }) => sum + share, 0);
     return product * Math.min(1, exposure);
   }, 1);
 }
@@ -83,26 +93,28 @@ export function informativeRequests<F extends string>(
   if (strata.failing === 0) return [];
   const forecasts = computePosterior(investigate(strata, options).models.all())
     .slice(0, MAX_MODELS)
-    .flatMap((weighed) => forecastsOf(weighed, strata.levels))
+    .flatMap((weightedModel) => forecastsOf(weightedModel, strata.levels))
     .toSorted((a, b) => b.share - a.share)
     .slice(0, MAX_FORECASTS);
   const totalShare = forecasts.reduce((sum, { share }) => sum + share, 0);
-  const sizes = new Map(byFactor(strata.levels).flatMap((own) => own.slice(0, 1).map(({ factor }) => [factor, own.length])));
+  const sizes = new Map<F, number>();
+  for (const { factor } of strata.levels) sizes.set(factor, (sizes.get(factor) ?? 0) + 1);
   const gainOf = (candidate: Candidate<F>): number => {
-    let [failureProbability, conditionalEntropy] = [0, 0];
+    let failureProbability = 0;
+    let conditionalEntropy = 0;
     for (const { share, noise, causes } of forecasts) {
-      const passes = causes.reduce(
+      const passChance = causes.reduce(
         (product, cause) => product * (1 - cause.rate * exposureProbability(candidate, cause, sizes)),
         1 - noise,
       );
-      failureProbability += (share / totalShare) * (1 - passes);
-      conditionalEntropy += (share / totalShare) * entropyOf(1 - passes);
+      failureProbability += (share / totalShare) * (1 - passChance);
+      conditionalEntropy += (share / totalShare) * entropyOf(1 - passChance);
     }
     return entropyOf(failureProbability) - conditionalEntropy;
   };
   return candidates
-    .map((candidate, place) => ({ place, gain: gainOf(candidate) }))
+    .map((candidate, index) => ({ index, gain: gainOf(candidate) }))
     .filter(({ gain }) => gain >= MIN_INFORMATION_GAIN_NATS)
     .toSorted((a, b) => b.gain - a.gain)
-    .map(({ place }) => place);
+    .map(({ index }) => index);
 }

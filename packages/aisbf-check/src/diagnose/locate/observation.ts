@@ -6,15 +6,18 @@ export interface Level<F extends string> {
 
 /** A level that requests were exposed to, or may have been. */
 export interface LevelExposure<F extends string> extends Level<F> {
-  /** The probability of exposure (default: 1). It is lower if a rotation chose among several providers. */
+  /** The probability of exposure (default: 1). For example, it is 0.5 if the request may have gone to either of 2 providers. */
   readonly share?: number;
 }
 
-/** The input of the statistical engine: `failed` out of `of` requests with the same levels failed. */
+/** The input of the statistical search for the causes of failures: the outcome of some requests that have the same levels. */
 export interface Observation<F extends string> {
+  /** The levels that the requests were exposed to. */
   readonly met: readonly LevelExposure<F>[];
   /** Factors whose level is unknown, such as the node behind a balancer that names none. Each known level counts as equally likely. */
   readonly unknown?: readonly F[];
+  /** The number of requests that failed. */
   readonly failed: number;
+  /** The total number of requests. */
   readonly of: number;
 }

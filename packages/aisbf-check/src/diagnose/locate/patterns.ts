@@ -2,12 +2,15 @@ import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
-/**
- * Failure counts by exposure pattern. A stratum is a set of requests with the same factor levels. Strata with the same exposure share for
- * every suspect have the same failure probability, so they are pooled into one pattern, which makes fitting cheap.
- */
+// Pools request counts, so that fitting failure rates to suspects (possible causes) is cheap. A stratum is a set of requests with the same node,
+// route and so on. Its "share" for a suspect is the probability that its requests were exposed to that suspect. Strata with the same share for
+// every suspect have the same failure probability, so they are pooled into one "pattern".
+
+/** The counts of failed and passed requests for each pattern. */
 export interface Patterns {
+  /** The number of patterns. */
   readonly count: number;
+  /** The number of suspects. */
   readonly suspects: number;
   /** The share of suspect `s` in pattern `p` is at `p * suspects + s`. */
   readonly shares: Float64Array;
@@ -39,54 +42,63 @@ export function undivided<F extends string>(strata: Strata<F>): Partition {
   return { suspects: [], patterns, of: new Int32Array(strata.size) };
 }
 
+/**
+ * The result of splitting patterns by one more suspect. Each old pattern gets a row of `width` slots: slot 0 for its unexposed strata, and
+ * slot `1 + s` for its strata with share index `s`. Each slot that is not empty becomes a new pattern.
+ */
 interface Division {
   readonly patterns: Patterns;
-  /** Maps old pattern `p` to its new patterns: index `p * width` for unexposed strata, `p * width + 1 + s` for those with share index `s`. */
-  readonly places: Int32Array;
+  /** The new pattern of each slot. */
+  readonly patternBySlot: Int32Array;
   readonly width: number;
 }
 
 /** Splits each pattern by the exposure to one more suspect. */
 function divide<F extends string>(partition: Partition, { members }: HypothesisGroup, strata: Strata<F>, shares: ShareTable): Division {
-  const { patterns, of } = partition;
+  const { patterns, of: patternByStratum } = partition;
   const width = shares.values.length + 1;
   const counts = { failed: new Float64Array(patterns.count * width), passed: new Float64Array(patterns.count * width) };
-  const size = new Int32Array(patterns.count * width);
+  const strataBySlot = new Int32Array(patterns.count * width);
   const add = (slot: number, failed: number, passed: number, stratumCount: number): void => {
     counts.failed[slot] = (counts.failed[slot] ?? 0) + failed;
     counts.passed[slot] = (counts.passed[slot] ?? 0) + passed;
-    size[slot] = (size[slot] ?? 0) + stratumCount;
+    strataBySlot[slot] = (strataBySlot[slot] ?? 0) + stratumCount;
   };
+  // All strata start in the unexposed slot of their pattern. The exposed ones are then moved to the slot of their share.
   patterns.strata.forEach((stratumCount, pattern) => {
     add(pattern * width, patterns.failed[pattern] ?? 0, patterns.passed[pattern] ?? 0, stratumCount);
   });
-  for (let at = 0; at < members.strata.length; at += 1) {
-    const stratum = members.strata[at] ?? 0;
-    const pattern = (of[stratum] ?? 0) * width;
-    const [failed, passed] = [strata.failed[stratum] ?? 0, strata.passed[stratum] ?? 0];
-    add(pattern, -failed, -passed, -1);
-    add(pattern + 1 + (members.shares[at] ?? 0), failed, passed, 1);
+  for (let index = 0; index < members.strata.length; index += 1) {
+    const stratum = members.strata[index] ?? 0;
+    const unexposedSlot = (patternByStratum[stratum] ?? 0) * width;
+    const failed = strata.failed[stratum] ?? 0;
+    const passed = strata.passed[stratum] ?? 0;
+    add(unexposedSlot, -failed, -passed, -1);
+    add(unexposedSlot + 1 + (members.shares[index] ?? 0), failed, passed, 1);
   }
-  const usedSlots = [...size.keys()].filter((place) => (size[place] ?? 0) > 0);
-  const places = new Int32Array(size.length);
-  usedSlots.forEach((place, at) => {
-    places[place] = at;
+  const usedSlots = [...strataBySlot.keys()].filter((slot) => (strataBySlot[slot] ?? 0) > 0);
+  const patternBySlot = new Int32Array(strataBySlot.length);
+  usedSlots.forEach((slot, newPattern) => {
+    patternBySlot[slot] = newPattern;
   });
-  const shareOf = (slot: number, suspect: number): number =>
-    suspect < patterns.suspects
-      ? (patterns.shares[Math.floor(slot / width) * patterns.suspects + suspect] ?? 0)
-      : (shares.values[(slot % width) - 1] ?? 0);
+  const shareOf = (slot: number, suspect: number): number => {
+    const isNewSuspect = suspect >= patterns.suspects;
+    // The unexposed slot gives the share index -1, and so the share 0.
+    if (isNewSuspect) return shares.values[(slot % width) - 1] ?? 0;
+    const oldPattern = Math.floor(slot / width);
+    return patterns.shares[oldPattern * patterns.suspects + suspect] ?? 0;
+  };
   const suspects = Array.from({ length: patterns.suspects + 1 }, (_, suspect) => suspect);
   return {
     patterns: {
       count: usedSlots.length,
       suspects: suspects.length,
-      shares: Float64Array.from(usedSlots.flatMap((place) => suspects.map((suspect) => shareOf(place, suspect)))),
-      failed: Float64Array.from(usedSlots, (place) => counts.failed[place] ?? 0),
-      passed: Float64Array.from(usedSlots, (place) => counts.passed[place] ?? 0),
-      strata: Int32Array.from(usedSlots, (place) => size[place] ?? 0),
+      shares: Float64Array.from(usedSlots.flatMap((slot) => suspects.map((suspect) => shareOf(slot, suspect)))),
+      failed: Float64Array.from(usedSlots, (slot) => counts.failed[slot] ?? 0),
+      passed: Float64Array.from(usedSlots, (slot) => counts.passed[slot] ?? 0),
+      strata: Int32Array.from(usedSlots, (slot) => strataBySlot[slot] ?? 0),
     },
-    places,
+    patternBySlot,
     width,
   };
 }
@@ -106,12 +118,13 @@ export function dividedBy<F extends string>(
   strata: Strata<F>,
   shares: ShareTable,
 ): Partition {
-  const { patterns, places, width } = divide(partition, suspect, strata, shares);
-  const of = partition.of.map((pattern) => places[pattern * width] ?? 0);
+  const { patterns, patternBySlot, width } = divide(partition, suspect, strata, shares);
+  const patternByStratum = partition.of.map((oldPattern) => patternBySlot[oldPattern * width] ?? 0);
   const { members } = suspect;
-  for (let at = 0; at < members.strata.length; at += 1) {
-    const stratum = members.strata[at] ?? 0;
-    of[stratum] = places[(partition.of[stratum] ?? 0) * width + 1 + (members.shares[at] ?? 0)] ?? 0;
+  for (let index = 0; index < members.strata.length; index += 1) {
+    const stratum = members.strata[index] ?? 0;
+    const unexposedSlot = (partition.of[stratum] ?? 0) * width;
+    patternByStratum[stratum] = patternBySlot[unexposedSlot + 1 + (members.shares[index] ?? 0)] ?? 0;
   }
-  return { suspects: [...partition.suspects, suspect], patterns, of };
+  return { suspects: [...partition.suspects, suspect], patterns, of: patternByStratum };
 }

@@ -1,13 +1,16 @@
 import { logSumExp } from './log-sum.js';
 import type { Model } from './models.js';
 
-const partsOf = ({ suspects }: Model): ReadonlySet<string> => new Set(suspects.flatMap(({ parts }) => parts));
+// Turns the scores of competing models into probabilities. A model is a set of suspected causes of failures, and its score is the log of its
+// unnormalized posterior probability.
 
-/** A model (a set of suspected causes) with its posterior probability, `share`. */
+/** Returns the ids of the components (`parts`) that the model's suspects blame. */
+const blamedComponentsOf = ({ suspects }: Model): ReadonlySet<string> => new Set(suspects.flatMap(({ parts }) => parts));
 export interface WeightedModel {
   readonly model: Model;
   /** The components that its suspects name. */
   readonly parts: ReadonlySet<string>;
+  /** The posterior probability of the model. */
   readonly share: number;
 }
 
@@ -16,12 +19,12 @@ const NEGLIGIBLE_LOG_RATIO = 14;
 
 /** Normalizes the scores of the models to posterior probabilities, and returns the most probable first. */
 export function computePosterior(models: readonly Model[]): readonly WeightedModel[] {
-  const top = models.reduce((most, { score }) => Math.max(most, score), Number.NEGATIVE_INFINITY);
-  const kept = models.filter(({ score }) => score > top - NEGLIGIBLE_LOG_RATIO).toSorted((a, b) => b.score - a.score);
+  const bestScore = models.reduce((most, { score }) => Math.max(most, score), Number.NEGATIVE_INFINITY);
+  const kept = models.filter(({ score }) => score > bestScore - NEGLIGIBLE_LOG_RATIO).toSorted((a, b) => b.score - a.score);
   const logTotal = logSumExp(kept.map(({ score }) => score));
-  return kept.map((model) => ({ model, parts: partsOf(model), share: Math.exp(model.score - logTotal) }));
+  return kept.map((model) => ({ model, parts: blamedComponentsOf(model), share: Math.exp(model.score - logTotal) }));
 }
 
 /** Returns the total posterior probability of the models that name a component. */
-export const marginalPosterior = (part: string, weighed: readonly WeightedModel[]): number =>
-  weighed.reduce((sum, { parts, share }) => (parts.has(part) ? sum + share : sum), 0);
+export const marginalPosterior = (componentId: string, models: readonly WeightedModel[]): number =>
+  models.reduce((sum, { parts, share }) => (parts.has(componentId) ? sum + share : sum), 0);

@@ -1,6 +1,9 @@
 import { CAUSE_KIND_WEIGHTS } from './assumptions.js';
 import type { Strata } from './strata.js';
 
+// The prior probabilities of the possible causes of failures. A factor is a kind of component (node), and a level is one component of that kind
+// (aisbf-2). A cause has no level (everything fails), 1 level, a pair of levels of different factors, or a group of levels of one factor.
+
 export interface Priors {
   /** Returns the log prior probability that this combination of levels (given as indexes) is the cause. */
   logOf(levels: readonly number[]): number;
@@ -9,20 +12,27 @@ export interface Priors {
 }
 
 /**
- * Builds a hierarchical prior over causes: first a kind (a node, a route with an identity), then one of that kind, so that 200 nodes do not
- * outweigh 6 routes. The extended BIC (Chen and Chen 2008, Biometrika 95) has the same aim: it penalizes by the log of the number of choices.
+ * Builds a hierarchical prior: it picks a kind of cause first, and then one cause of that kind, so that 200 nodes do not outweigh 6 routes.
+ * The extended BIC (Chen and Chen 2008, Biometrika 95) penalizes by the log of the number of choices for the same reason.
+ *
+ * @param choices the total number of levels of a factor, if the observed requests cover only some of them
  */
 export function priorsOf<F extends string>({ levels }: Strata<F>, choices?: Readonly<Partial<Record<F, number>>>): Priors {
-  const sizes = new Map<F, number>();
-  for (const { factor } of levels) sizes.set(factor, (sizes.get(factor) ?? 0) + 1);
-  const pairs = (sizes.size * (sizes.size - 1)) / 2;
+  const levelCountByFactor = new Map<F, number>();
+  for (const { factor } of levels) levelCountByFactor.set(factor, (levelCountByFactor.get(factor) ?? 0) + 1);
+  const factorPairCount = (levelCountByFactor.size * (levelCountByFactor.size - 1)) / 2;
   const totalWeight =
-    CAUSE_KIND_WEIGHTS.everything + CAUSE_KIND_WEIGHTS.level * sizes.size + CAUSE_KIND_WEIGHTS.pair * pairs + CAUSE_KIND_WEIGHTS.group;
-  const weights = [CAUSE_KIND_WEIGHTS.everything, CAUSE_KIND_WEIGHTS.level, CAUSE_KIND_WEIGHTS.pair];
-  const logSizes = levels.map(({ factor }) => Math.log(choices?.[factor] ?? sizes.get(factor) ?? 1));
+    CAUSE_KIND_WEIGHTS.everything +
+    CAUSE_KIND_WEIGHTS.level * levelCountByFactor.size +
+    CAUSE_KIND_WEIGHTS.pair * factorPairCount +
+    CAUSE_KIND_WEIGHTS.group;
+  const weightByLevelCount = [CAUSE_KIND_WEIGHTS.everything, CAUSE_KIND_WEIGHTS.level, CAUSE_KIND_WEIGHTS.pair];
+  const logChoiceCounts = levels.map(({ factor }) => Math.log(choices?.[factor] ?? levelCountByFactor.get(factor) ?? 1));
   return {
-    logOf: (causeLevels) =>
-      causeLevels.reduce((log, level) => log - (logSizes[level] ?? 0), Math.log((weights[causeLevels.length] ?? 0) / totalWeight)),
+    logOf: (causeLevels) => {
+      const logPriorOfKind = Math.log((weightByLevelCount[causeLevels.length] ?? 0) / totalWeight);
+      return causeLevels.reduce((logPrior, level) => logPrior - (logChoiceCounts[level] ?? 0), logPriorOfKind);
+    },
     logOfGroups: Math.log(CAUSE_KIND_WEIGHTS.group / totalWeight),
   };
 }

@@ -4,9 +4,13 @@ import type { Groups } from './groups.js';
 import type { Model, Models } from './models.js';
 import { EVERYTHING, type HypothesisGroup } from './suspects.js';
 
+// Searches for the model that best explains which requests failed. A model is a set of suspects (possible causes), and its score is a log
+// probability. Fitting a model is expensive, so a cheap estimate, the "gain", selects the suspects that are worth adding.
+
 export interface SearchSpace {
   readonly models: Models;
   readonly suspects: readonly HypothesisGroup[];
+  /** Proposes further suspects that consist of several nodes. */
   readonly groups: Groups;
   readonly gainsOf: (model: Model) => Gains;
 }
@@ -17,6 +21,7 @@ interface Proposal {
   readonly gain: number;
 }
 
+/** Takes the gain at each possible failure rate, and returns the highest after adding the log prior of its rate. */
 function maxGainWithPrior(gains: Float64Array): number {
   let max = Number.NEGATIVE_INFINITY;
   for (let rate = 0; rate < gains.length; rate += 1) max = Math.max(max, (gains[rate] ?? 0) + (logPriorOfRates[rate] ?? 0));
@@ -26,15 +31,13 @@ function maxGainWithPrior(gains: Float64Array): number {
 /** The most extensions of one model that are fitted. */
 const MAX_TRIED = 16;
 
-/** A suspect whose gain cannot reach this is not even a rival. */
+/** A suspect whose gain cannot reach this is too unlikely to be reported even as an alternative. */
 const MIN_USEFUL_GAIN = -2;
 
 /** Returns the top `count` proposals, and any that tie with the last. */
 function bestOf(proposals: readonly Proposal[], count: number): readonly Proposal[] {
-  const cutoff =
-    Float64Array.from(proposals, ({ gain }) => gain)
-      .sort()
-      .at(-count) ?? Number.NEGATIVE_INFINITY;
+  const ascendingGains = Float64Array.from(proposals, ({ gain }) => gain).sort();
+  const cutoff = ascendingGains.at(-count) ?? Number.NEGATIVE_INFINITY;
   return proposals.filter(({ gain }) => gain >= cutoff).toSorted((a, b) => b.gain - a.gain);
 }
 
@@ -46,7 +49,8 @@ function proposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) =>
     const gains = gainsOf(model);
     const proposals: Proposal[] = [];
     for (const suspect of suspects) {
-      if (suspect.failures * gains.perFailure + suspect.logPrior < MIN_USEFUL_GAIN || model.suspects.includes(suspect)) continue;
+      const maxPossibleGain = suspect.failures * gains.perFailure + suspect.logPrior;
+      if (maxPossibleGain < MIN_USEFUL_GAIN || model.suspects.includes(suspect)) continue;
       proposals.push({ suspect, gain: maxGainWithPrior(gains.of(suspect.members, buffer)) + suspect.logPrior });
     }
     proposals.push(...groups.propose(gains).filter(({ suspect }) => !model.suspects.includes(suspect)));
@@ -62,11 +66,26 @@ function proposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) =>
 /** This many proposals are always fitted, because the gains are only rough estimates when there are many requests. */
 const MIN_TRIED = 4;
 
-/** Returns the suspects worth fitting: up to `limit`, whose gain is within `maxGap` of the best. */
-const promising = (proposals: readonly Proposal[], limit: number, maxGap: number): readonly HypothesisGroup[] =>
+/** Limits how many extensions of a model are fitted: up to `limit`, whose gain is within `maxGap` of the best. */
+interface Budget {
+  readonly limit: number;
+  readonly maxGap: number;
+}
+
+/** The budget for each kind of step in the search. */
+const BUDGETS = {
+  firstCause: { limit: MAX_TRIED, maxGap: 25 },
+  furtherCause: { limit: 8, maxGap: 25 },
+  replaceOne: { limit: 12, maxGap: 12 },
+  replaceTwo: { limit: 6, maxGap: 25 },
+  addOne: { limit: 5, maxGap: 25 },
+} as const satisfies Record<string, Budget>;
+
+/** Returns the suspects that are worth fitting. */
+const promising = (proposals: readonly Proposal[], { limit, maxGap }: Budget): readonly HypothesisGroup[] =>
   proposals
     .slice(0, limit)
-    .filter(({ gain }, at) => at < MIN_TRIED || gain >= (proposals[0]?.gain ?? 0) - maxGap)
+    .filter(({ gain }, rank) => rank < MIN_TRIED || gain >= (proposals[0]?.gain ?? 0) - maxGap)
     .map(({ suspect }) => suspect);
 
 const bestModel = (models: readonly Model[]): Model | undefined =>
@@ -75,46 +94,51 @@ const bestModel = (models: readonly Model[]): Model | undefined =>
 const isEverything = ({ id }: HypothesisGroup): boolean => id === EVERYTHING;
 
 /** Fits the promising models that have one more suspect. */
-type Extensions = (model: Model, limit: number, maxGap: number) => readonly Model[];
+type Extensions = (model: Model, budget: Budget) => readonly Model[];
 
 const BEAM_WIDTH = 5;
+
+/** The beam search stops when one more cause lowers the best score by more than this. */
+const MAX_SCORE_DROP = 3;
 
 /** Runs a beam search that adds one cause at a time to the best models so far. */
 function beamSearch(empty: Model, extensionsOf: Extensions): Model {
   let beam: readonly Model[] = [empty];
-  let found = empty;
+  let best = empty;
   for (let size = 1; size <= MAX_CAUSES; size += 1) {
-    const next = beam.flatMap((model) => extensionsOf(model, size === 1 ? MAX_TRIED : 8, 25));
+    const budget = size === 1 ? BUDGETS.firstCause : BUDGETS.furtherCause;
+    const next = beam.flatMap((model) => extensionsOf(model, budget));
     beam = [...new Set(next)].toSorted((a, b) => b.score - a.score).slice(0, BEAM_WIDTH);
     const [top] = beam;
-    if (top === undefined || (size > 1 && top.score < found.score - 3)) break;
-    if (top.score > found.score) found = top;
+    if (top === undefined || (size > 1 && top.score < best.score - MAX_SCORE_DROP)) break;
+    if (top.score > best.score) best = top;
   }
-  return found;
+  return best;
 }
 
 /** Returns the models one step away: a cause is removed, one is replaced, two are replaced by one, or one is added. */
 function neighboursOf(model: Model, { models }: SearchSpace, extensionsOf: Extensions): readonly Model[] {
   const { suspects } = model;
-  const around = (base: Model, limit: number, maxGap: number): readonly Model[] => [base, ...extensionsOf(base, limit, maxGap)];
+  const withExtensions = (base: Model, budget: Budget): readonly Model[] => [base, ...extensionsOf(base, budget)];
   const without = (...removed: readonly HypothesisGroup[]): Model => models.of(suspects.filter((suspect) => !removed.includes(suspect)));
-  return [
-    ...suspects.flatMap((suspect) => around(without(suspect), 12, 12)),
-    ...suspects.flatMap((one, at) => suspects.slice(0, at).flatMap((other) => around(without(one, other), 6, 25))),
-    ...(suspects.length < MAX_CAUSES ? extensionsOf(model, 5, 25) : []),
-  ];
+  const oneRemoved = suspects.flatMap((suspect) => withExtensions(without(suspect), BUDGETS.replaceOne));
+  const twoRemoved = suspects.flatMap((suspect, index) =>
+    suspects.slice(0, index).flatMap((other) => withExtensions(without(suspect, other), BUDGETS.replaceTwo)),
+  );
+  const oneAdded = suspects.length < MAX_CAUSES ? extensionsOf(model, BUDGETS.addOne) : [];
+  return [...oneRemoved, ...twoRemoved, ...oneAdded];
 }
 
 const MAX_STEPS = 8;
 
 function hillClimb(start: Model, neighbours: (model: Model) => readonly Model[]): Model {
-  let found = start;
+  let best = start;
   for (let step = 0; step < MAX_STEPS; step += 1) {
-    const next = bestModel(neighbours(found));
-    if (next === undefined || next.score <= found.score) break;
-    found = next;
+    const next = bestModel(neighbours(best));
+    if (next === undefined || next.score <= best.score) break;
+    best = next;
   }
-  return found;
+  return best;
 }
 
 /**
@@ -126,16 +150,14 @@ export function search(space: SearchSpace): Model {
   const proposalsFor = proposer(space);
   const extensions =
     (isAllowed: (suspect: HypothesisGroup) => boolean): Extensions =>
-    (model, limit, maxGap) =>
-      promising(
-        proposalsFor(model).filter(({ suspect }) => isAllowed(suspect)),
-        limit,
-        maxGap,
-      ).map((suspect) => models.extended(model, suspect));
+    (model, budget) => {
+      const allowedProposals = proposalsFor(model).filter(({ suspect }) => isAllowed(suspect));
+      return promising(allowedProposals, budget).map((suspect) => models.extended(model, suspect));
+    };
   const componentExtensions = extensions((suspect) => !isEverything(suspect));
   const allExtensions = extensions(() => true);
-  const grown = beamSearch(models.of([]), componentExtensions);
-  const starts = [grown, ...suspects.filter(isEverything).map((suspect) => models.of([suspect]))];
+  const beamResult = beamSearch(models.of([]), componentExtensions);
+  const starts = [beamResult, ...suspects.filter(isEverything).map((suspect) => models.of([suspect]))];
   const localMaxima = starts.map((start) => hillClimb(start, (model) => neighboursOf(model, space, allExtensions)));
   return localMaxima.reduce((leader, model) => (model.score > leader.score ? model : leader));
 }

@@ -1,18 +1,25 @@
 import { type LevelIndex, levelIndex } from './level-index.js';
 import type { Level, Observation } from './observation.js';
 
+// Prepares observed request counts for the statistical search for causes. A factor is a variable of a request (such as the node), and a level
+// is one of its values (such as aisbf-2). In an observation, `failed` out of `of` requests failed, and `met` lists their levels.
+
 /**
  * Request counts by stratum. A stratum holds the requests that have the same factor levels (node, route, identity and so on). The first
  * `failing` strata are those with failures, so a loop over failures can stop early.
  */
 export interface Strata<F extends string> {
+  /** All levels. The other fields refer to a level by its index in this list. */
   readonly levels: readonly Level<F>[];
+  /** The number of strata. */
   readonly size: number;
   readonly failing: number;
+  /** The counts of each stratum, weighted by `requestWeight`. */
   readonly failed: Float64Array;
   readonly passed: Float64Array;
   /** The stratum of each observation, or undefined if that stratum has no failures. */
   readonly of: readonly (number | undefined)[];
+  /** The known levels of each stratum. */
   readonly met: StratumExposures;
   /** For each stratum, the possible levels of the factors whose level is unknown. */
   readonly guesses: readonly (readonly Guess[])[];
@@ -26,6 +33,7 @@ export interface StratumExposures {
   readonly shares: Float64Array;
 }
 
+/** A level that the requests may have had, with the probability (`share`) that they had it. */
 export interface Guess {
   readonly level: number;
   readonly share: number;
@@ -40,7 +48,8 @@ const INTRACLASS_CORRELATION = 0.02;
  */
 const requestWeight = (requests: number): number => 1 / (1 + (requests - 1) * INTRACLASS_CORRELATION);
 
-function guesser<F extends string>(index: LevelIndex<F>): (unknown: readonly F[]) => readonly Guess[] {
+/** Returns a cached function that lists every level of the given factors. The levels of a factor are equally likely. */
+function createGuesser<F extends string>(index: LevelIndex<F>): (unknown: readonly F[]) => readonly Guess[] {
   const cache = new Map<string, readonly Guess[]>();
   return (unknown) => {
     const key = unknown.join();
@@ -57,6 +66,7 @@ function guesser<F extends string>(index: LevelIndex<F>): (unknown: readonly F[]
 
 const NONE: readonly never[] = [];
 
+/** A stratum while it is being built. `start` and `end` delimit its levels in the flat arrays. */
 interface StratumCounts<F extends string> {
   readonly start: number;
   readonly end: number;
@@ -69,14 +79,16 @@ interface StratumCounts<F extends string> {
 export function stratify<F extends string>(observations: readonly Observation<F>[]): Strata<F> {
   const index = levelIndex<F>();
   const capacity = observations.reduce((sum, { met }) => sum + met.length, 0);
-  const [levels, shares] = [new Int32Array(capacity), new Float64Array(capacity)];
+  const levels = new Int32Array(capacity);
+  const shares = new Float64Array(capacity);
   const strata = new Map<string, StratumCounts<F>>();
   let end = 0;
   const stratumByObservation = observations.map(({ met, unknown = NONE, failed, of }) => {
     const start = end;
     let key = unknown.join();
     for (const exposure of met) {
-      const [level, share] = [index.indexOf(exposure), exposure.share ?? 1];
+      const level = index.indexOf(exposure);
+      const share = exposure.share ?? 1;
       levels[end] = level;
       shares[end] = share;
       end += 1;
@@ -88,6 +100,7 @@ export function stratify<F extends string>(observations: readonly Observation<F>
       strata.set(key, created);
       return created;
     }
+    // The existing stratum already has these levels, so the next observation may overwrite the copy that was just written.
     end = start;
     existing.failed += failed;
     existing.of += of;
@@ -96,8 +109,8 @@ export function stratify<F extends string>(observations: readonly Observation<F>
   const all = [...strata.values()];
   const failingStrata = all.filter(({ failed }) => failed > 0);
   const ordered = [...failingStrata, ...all.filter(({ failed, of }) => failed === 0 && of > 0)];
-  const failingIndexes = new Map(failingStrata.map((stratum, place) => [stratum, place]));
-  const guess = guesser(index);
+  const failingIndexes = new Map(failingStrata.map((stratum, position) => [stratum, position]));
+  const guess = createGuesser(index);
   return {
     levels: index.levels,
     size: ordered.length,
@@ -105,7 +118,12 @@ export function stratify<F extends string>(observations: readonly Observation<F>
     failed: Float64Array.from(ordered, ({ failed, of }) => failed * requestWeight(of)),
     passed: Float64Array.from(ordered, ({ failed, of }) => (of - failed) * requestWeight(of)),
     of: stratumByObservation.map((stratum) => failingIndexes.get(stratum)),
-    met: { starts: Int32Array.from(ordered, ({ start }) => start), ends: Int32Array.from(ordered, (one) => one.end), levels, shares },
+    met: {
+      starts: Int32Array.from(ordered, ({ start }) => start),
+      ends: Int32Array.from(ordered, (stratum) => stratum.end),
+      levels,
+      shares,
+    },
     guesses: ordered.map(({ unknown }) => (unknown.length === 0 ? NONE : guess(unknown))),
   };
 }

@@ -5,10 +5,13 @@ import type { Members, ShareTable } from './members.js';
 import type { Priors } from './priors.js';
 import type { Strata } from './strata.js';
 
+// Turns hypotheses about the cause of failures into the suspects that the search works with. A hypothesis names up to 2 levels. A level is one
+// value (aisbf-2) of a factor (node), given as an index. Hypotheses are "aliased" if no request of this run can distinguish them.
+
 /** The id of the suspect that covers all requests. */
 export const EVERYTHING = '*';
 
-/** A suspect: a set of aliased hypotheses, which no observation of this run can distinguish. */
+/** A suspect: a set of aliased hypotheses. */
 export interface HypothesisGroup {
   readonly id: string;
   /** The level indexes of the simplest hypotheses. The first represents the group. */
@@ -18,29 +21,33 @@ export interface HypothesisGroup {
    * where the cause is visible have the same parts.
    */
   readonly parts: readonly string[];
+  /** The strata that are exposed to the suspect. A stratum is a set of requests with the same levels. */
   readonly members: Members;
   /** The weighted number of failed requests that may have been exposed to it. */
   readonly failures: number;
   readonly logPrior: number;
 }
 
+/** Totals the failed requests of the given strata. Only the first `failing` strata have failures. */
 export function failuresOf({ strata, failing }: Members, failed: Float64Array): number {
   let sum = 0;
-  for (let at = 0; at < failing; at += 1) sum += failed[strata[at] ?? 0] ?? 0;
+  for (let index = 0; index < failing; index += 1) sum += failed[strata[index] ?? 0] ?? 0;
   return sum;
 }
 
-/** Returns a key for what a hypothesis blames, without the levels that only say where the cause is visible. */
-const partOf = (levels: readonly number[], isScope: (level: number) => boolean): string =>
-  levels.filter((level) => !isScope(level)).join('+') || EVERYTHING;
+/** Returns a key for the components that a hypothesis blames. A level that is no component, such as a check, is left out. */
+function componentKeyOf(levels: readonly number[], isScope: (level: number) => boolean): string {
+  const componentLevels = levels.filter((level) => !isScope(level));
+  return componentLevels.length === 0 ? EVERYTHING : componentLevels.join('+');
+}
 
 /**
- * Returns the aliased hypotheses with the fewest levels. The one with the largest exposure share comes first, because it can explain the
- * most failures. The order of the factors breaks ties.
+ * Returns the aliased hypotheses with the fewest levels. The one with the highest probability of exposure (`largest`) comes first, because it
+ * can explain the most failures. Ties are broken by the order of the factors, and then by the position in the list of hypotheses (`place`).
  */
-function simplestOf(members: readonly Projected[], rankOf: (hypothesis: Hypothesis) => number): readonly Hypothesis[] {
-  const fewest = Math.min(...members.map(({ hypothesis }) => hypothesis.levels.length));
-  return members
+function simplestOf(aliases: readonly Projected[], rankOf: (hypothesis: Hypothesis) => number): readonly Hypothesis[] {
+  const fewest = Math.min(...aliases.map(({ hypothesis }) => hypothesis.levels.length));
+  return aliases
     .filter(({ hypothesis }) => hypothesis.levels.length === fewest)
     .toSorted((a, b) => b.largest - a.largest || rankOf(a.hypothesis) - rankOf(b.hypothesis) || a.hypothesis.place - b.hypothesis.place)
     .map(({ hypothesis }) => hypothesis);
@@ -49,7 +56,7 @@ function simplestOf(members: readonly Projected[], rankOf: (hypothesis: Hypothes
 /**
  * Returns the suspects: all hypotheses that could explain a failure, with aliased ones grouped together.
  *
- * The order of `factors` breaks ties. `scope` is the factor that says where a cause is visible and is no cause itself.
+ * The order of `factors` breaks ties. `scope` is the factor that cannot be a cause itself, such as the check in which a fault shows.
  */
 export function suspectsOf<F extends string>(
   hypotheses: readonly Hypothesis[],
@@ -62,18 +69,18 @@ export function suspectsOf<F extends string>(
   const rankOf = ({ levels }: Hypothesis): number => levels.reduce((sum, level) => sum + (ranks[level] ?? 0), 0);
   const isScope = (level: number): boolean => strata.levels[level]?.factor === scope;
   return groupAliasedHypotheses(hypotheses, strata.size, shares)
-    .map((members) => simplestOf(members, rankOf))
+    .map((aliases) => simplestOf(aliases, rankOf))
     .toSorted(([a], [b]) => (a?.place ?? 0) - (b?.place ?? 0))
     .flatMap((simplest): readonly HypothesisGroup[] => {
-      const [lead] = simplest;
-      if (lead === undefined || lead.members.failing === 0) return [];
+      const [representative] = simplest;
+      if (representative === undefined || representative.members.failing === 0) return [];
       return [
         {
-          id: lead.levels.join('+') || EVERYTHING,
-          parts: [partOf(lead.levels, isScope)],
+          id: representative.levels.join('+') || EVERYTHING,
+          parts: [componentKeyOf(representative.levels, isScope)],
           alternatives: simplest.map(({ levels }) => levels),
-          members: lead.members,
-          failures: failuresOf(lead.members, strata.failed),
+          members: representative.members,
+          failures: failuresOf(representative.members, strata.failed),
           logPrior: logSumExp(simplest.map(({ levels }) => priors.logOf(levels))),
         },
       ];

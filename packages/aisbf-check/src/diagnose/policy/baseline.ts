@@ -4,23 +4,30 @@ import { severityRank } from '../../model/severity.js';
 
 /** An earlier run whose findings are already known. */
 export interface Baseline {
-  /** The display name of its record. */
+  /** The display name of the file in which that run was recorded. */
   readonly name: string;
   readonly findings: readonly Finding[];
 }
 
-const isWorse = (finding: Finding, earlier: Finding): boolean =>
-  severityRank(finding.severity) > severityRank(earlier.severity) || (finding.specs ?? []).some((spec) => !earlier.specs?.includes(spec));
+/** True if the finding became more severe, or now makes another spec (a test that the user wrote) fail. */
+function isWorse(finding: Finding, earlier: Finding): boolean {
+  const isMoreSevere = severityRank(finding.severity) > severityRank(earlier.severity);
+  const failsNewSpec = (finding.specs ?? []).some((spec) => !earlier.specs?.includes(spec));
+  return isMoreSevere || failsNewSpec;
+}
 
 /**
- * Marks findings that the baseline has too, as a waiver does: they stay listed and fail nothing. A finding is new if it became more severe,
- * if it now makes another spec fail, or if the baseline waived it.
+ * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
+ * worse, or if it was already waived in the baseline.
  */
 export function applyBaseline(findings: readonly Finding[], { name, findings: known }: Baseline, now: Date): readonly Finding[] {
-  const before = new Map(known.filter(({ waived }) => waived === null).map((finding) => [fingerprintOf(finding), finding]));
+  const earlierUnwaived = known.filter(({ waived }) => waived === null);
+  const earlierByFingerprint = new Map(earlierUnwaived.map((finding) => [fingerprintOf(finding), finding]));
   return findings.map((finding) => {
-    const same = before.get(fingerprintOf(finding));
-    if (finding.waived !== null || same === undefined || isWorse(finding, same)) return finding;
-    return { ...finding, waived: { reason: 'it is not new', expires: now.toISOString().slice(0, 10), baseline: name } };
+    const earlier = earlierByFingerprint.get(fingerprintOf(finding));
+    const isNew = earlier === undefined || isWorse(finding, earlier);
+    if (finding.waived !== null || isNew) return finding;
+    const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
+    return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: name } };
   });
 }

@@ -11,9 +11,14 @@ import { gapsIn, isNarrowed } from '../../record/gaps.js';
 import { specCases, specOfCase } from '../specs/spec-cases.js';
 import { testsDeclaredRoute } from './declared-routes.js';
 
+// Decides the exit code of a run. A run passes only if no finding fails it and the required checks were really evaluated.
+// `view.cells` holds all test cases, each with what was tested (`cell`) and its result (`verdict`). A spec is a test that the user wrote.
+// `require:` is the optional list of checks in the cluster file.
+
 export interface ExitCodeInput {
   readonly view: RunView;
   readonly findings: readonly Finding[];
+  /** The test cases that a finding explains. */
   readonly explained: ReadonlySet<CaseId>;
   readonly checks: readonly Check[];
   /** With `warning`, warnings fail the run too. */
@@ -22,21 +27,21 @@ export interface ExitCodeInput {
 
 const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
 
-/** True if a check can pass with the side effects that the cluster file allows. */
+/** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
 export const canPass = (check: Check, ctx: CheckContext): boolean =>
   check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
 
-/** A run that may spend must test every declared route, whatever `require:` names. */
-const checksOfDeclaredRoutes = (view: RunView): readonly string[] =>
-  view.ctx.cluster.allow.includes('spends')
-    ? view.cells.flatMap((testCase) => (testsDeclaredRoute(view, testCase) ? testCase.cell.check : []))
-    : [];
+/** Returns the checks that test the declared routes. A run that may spend money on chats requires them, whatever `require:` lists. */
+function checksOfDeclaredRoutes(view: RunView): readonly string[] {
+  if (!view.ctx.cluster.allow.includes('spends')) return [];
+  return view.cells.filter((testCase) => testsDeclaredRoute(view, testCase)).map(({ cell }) => cell.check);
+}
 
 const checkOfSpecs = (view: RunView): readonly string[] => (specCases(view).length > 0 ? [SPECS_CHECK] : []);
 
 /**
- * Returns the ids of the checks that must be evaluated. With `require:` these include the checks it names, even if they do not apply. Without
- * it they are all applicable checks that can pass. A check that the run's selection excludes is not required, but an unknown id always is.
+ * Returns the ids of the checks that must be evaluated. These include the checks in `require:`, even if they do not apply. Without that list,
+ * all applicable checks that can pass are required. Checks that the run filtered out are not required, but an id that names no check always is.
  */
 export function requiredChecks(view: RunView, checks: readonly Check[]): readonly string[] {
   const { selection, unknownChecks = [] } = view.record.started;
@@ -84,12 +89,14 @@ export function unmetChecks(view: RunView, checks: readonly Check[]): readonly U
     const testCases = casesOf(view, id);
     const notApplicableReason = notApplicableReasons.get(id);
     if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
-    if (testCases.length > 0)
-      return hasRequireList && testCases.every(({ verdict }) => verdict.status === 'not-applicable')
-        ? [{ check: id, why: testCases[0]?.verdict.reason }]
-        : [];
-    if (!started.checks.some((one) => one.id === id)) return [{ check: id, why: undefined }];
-    return isNarrowed(started) || gapsIn(view.record).length > 0 ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
+    if (testCases.length > 0) {
+      const noneApplies = testCases.every(({ verdict }) => verdict.status === 'not-applicable');
+      return hasRequireList && noneApplies ? [{ check: id, why: testCases[0]?.verdict.reason }] : [];
+    }
+    const isKnownCheck = started.checks.some((check) => check.id === id);
+    if (!isKnownCheck) return [{ check: id, why: undefined }];
+    const isPartialRun = isNarrowed(started) || gapsIn(view.record).length > 0;
+    return isPartialRun ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
   });
 }
 
@@ -100,7 +107,7 @@ export const failsRun = ({ waived, severity }: Finding, failOn: Severity = 'erro
 /**
  * Returns the exit code of a run:
  * - 1 if an unwaived finding is an error or critical (or a warning, with `failOn`)
- * - 2 if the run is inconclusive: a shard is missing, no test case passed or failed, or a required check is unmet or has open test cases
+ * - 2 if the run is inconclusive: a shard is missing, no test case passed or failed, or a required check was not fully evaluated
  * - 0 otherwise
  */
 export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
@@ -111,30 +118,34 @@ export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
   return openCases(input).length > 0 || unmetChecks(view, checks).length > 0 ? 2 : 0;
 }
 
-/**
- * A missing declaration excuses a test case, and a missing permission excuses a spec, unless the file requires the check. A declared route is
- * excused only if another identity calls it.
- */
+/** True if the test case may stay without a result, without making the run inconclusive. */
 function isExcused(testCase: JudgedCase, view: RunView): boolean {
-  if (text(testCase, 'because') === 'not-a-caller') return true;
+  const skipReason = text(testCase, 'because');
+  // This identity does not call the route; another one does.
+  if (skipReason === 'not-a-caller') return true;
   const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
   const spec = specOfCase(view, testCase);
-  if (spec !== undefined)
-    return spec.skip !== undefined || spec.severity === 'warning' || (text(testCase, 'because') === 'effect-not-allowed' && !isRequired);
-  return isUndeclared(testCase.verdict) && !isRequired && !testsDeclaredRoute(view, testCase);
+  if (spec !== undefined) {
+    const isOptional = spec.skip !== undefined || spec.severity === 'warning';
+    const lacksPermission = skipReason === 'effect-not-allowed';
+    return isOptional || (lacksPermission && !isRequired);
+  }
+  // The cluster file does not declare something that the test case needs.
+  const lacksDeclaration = isUndeclared(testCase.verdict);
+  return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }
 
-/** True if the store denied access to the tool's own account. That finding is about the cluster file, so the test case stays open. */
+/** True if MySQL or Redis denied access to this tool's own account. A finding about that says nothing about the cluster. */
 const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
 /** Returns the open test cases: those of required checks that neither passed nor failed, and that no finding explains. */
 export function openCases({ view, explained, checks }: Pick<ExitCodeInput, 'view' | 'explained' | 'checks'>): readonly JudgedCase[] {
   const required = new Set(requiredChecks(view, checks));
-  return view.cells.filter(
-    (testCase) =>
-      required.has(testCase.cell.check) &&
-      (testCase.verdict.status === 'unknown' || testCase.verdict.status === 'not-evaluated') &&
-      (!explained.has(testCase.id) || isDenied(testCase)) &&
-      !isExcused(testCase, view),
-  );
+  return view.cells.filter((testCase) => {
+    const { status } = testCase.verdict;
+    const hasNoResult = status === 'unknown' || status === 'not-evaluated';
+    if (!required.has(testCase.cell.check) || !hasNoResult) return false;
+    const isExplained = explained.has(testCase.id) && !isDenied(testCase);
+    return !isExplained && !isExcused(testCase, view);
+  });
 }

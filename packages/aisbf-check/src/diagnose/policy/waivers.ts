@@ -7,36 +7,42 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
 
+// A waiver is an entry in the cluster file that tolerates a known finding until a date. It names the finding's id and its `culprits`, the blamed
+// components. A component has a kind (`factor`) and a name (`level`), and a waiver may write it as `aisbf-2` or as `node:aisbf-2`.
+
+const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
+
 /** `expires` is the last day on which a waiver is valid, in UTC. */
-const isExpired = (waiver: Waiver, now: Date): boolean => now.toISOString().slice(0, 10) > waiver.expires;
+const isExpired = (waiver: Waiver, now: Date): boolean => utcDateOf(now) > waiver.expires;
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
 /** Returns the number of days after today on which a waiver is still valid. */
-const daysLeft = (expires: string, now: Date): number =>
-  Math.round((Date.parse(expires) - Date.parse(now.toISOString().slice(0, 10))) / DAY_MS);
+const daysLeft = (expires: string, now: Date): number => Math.round((Date.parse(expires) - Date.parse(utcDateOf(now))) / DAY_MS);
 
 const matchesSuspect = (written: string, suspect: Suspect): boolean =>
   written === suspect.level || written === `${suspect.factor}:${suspect.level}`;
 
+/** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
 const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
   currentFindingId(waiver.finding) === id &&
   waiver.culprits.length > 0 &&
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));
 
-const namesAll = (waivers: readonly Waiver[], { culprits }: Finding): boolean =>
+/** True if the waivers together name every component that the finding blames. */
+const namesAllCulprits = (waivers: readonly Waiver[], { culprits }: Finding): boolean =>
   culprits.every((suspect) => waivers.some((waiver) => waiver.culprits.some((written) => matchesSuspect(written, suspect))));
 
 /**
- * Returns the waivers that tolerate a finding, the first to expire first. Members of one kind that fail alike make one finding, so a waiver for
- * each of them counts like one for all. Suspects of different kinds need one waiver that names them together.
+ * Returns the waivers that tolerate a finding, sorted by expiry. Normally one waiver must name all blamed components. If those components are
+ * of one kind, such as 3 nodes, a separate waiver for each of them is accepted too.
  */
 function waiversFor(finding: Finding, waivers: readonly Waiver[]): readonly Waiver[] {
   const related = waivers.filter((waiver) => isAbout(waiver, finding));
-  const completeWaiver = related.find((waiver) => namesAll([waiver], finding));
+  const completeWaiver = related.find((waiver) => namesAllCulprits([waiver], finding));
   if (completeWaiver !== undefined) return [completeWaiver];
   const isOneKind = new Set(finding.culprits.map(({ factor }) => factor)).size === 1;
-  return isOneKind && namesAll(related, finding) ? related.toSorted((a, b) => a.expires.localeCompare(b.expires)) : [];
+  return isOneKind && namesAllCulprits(related, finding) ? related.toSorted((a, b) => a.expires.localeCompare(b.expires)) : [];
 }
 
 /** Returns a hint with the closest match if no finding has or had this id. */
@@ -53,6 +59,7 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
     culprits: [],
     about: [waiver.finding, ...waiver.culprits.toSorted()].join(' '),
     evidence: {
+      // No test case is involved, so the failure counts inside and outside the blamed components are 0.
       inside: { failed: 0, of: 0 },
       outside: { failed: 0, of: 0 },
       facts: [
@@ -85,10 +92,12 @@ export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now
     .map((waiver) =>
       waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
-  const unusedFindings = (narrowed ? [] : active)
-    .filter(
-      (waiver) => !findings.some((finding) => waiversFor(finding, [waiver]).length > 0 || waiversFor(finding, active).includes(waiver)),
-    )
-    .map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
+  const isUsed = (waiver: Waiver): boolean =>
+    findings.some((finding) => {
+      const coversAlone = waiversFor(finding, [waiver]).length > 0;
+      return coversAlone || waiversFor(finding, active).includes(waiver);
+    });
+  const unusedWaivers = narrowed ? [] : active.filter((waiver) => !isUsed(waiver));
+  const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...expiredFindings, ...unusedFindings];
 }

@@ -6,13 +6,17 @@ import type { TestCase } from '../../model/test-case.js';
 import { isBlocked } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
-/** These checks measure other aspects of the chats that route-matrix sends, so a failed chat blocks their test cases. */
+/**
+ * The check `route-matrix` sends a chat for each route, identity and node. These checks measure other aspects of the same chats. If a chat
+ * fails, their test cases are "blocked": they cannot be evaluated.
+ */
 const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const blockedAspectCases = oncePer((view: RunView) =>
-  view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)),
+/** Returns the blocked test cases of those checks. The result is cached for each run. */
+const blockedAspectCases = oncePer(({ cells: testCases }: RunView) =>
+  testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)),
 );
 
 /** Extends a claim (a proposed finding) to the latency, cost and streaming test cases that were blocked by a chat it explains. */
@@ -21,7 +25,7 @@ export function withAspects(view: RunView, claim: Claim): Claim {
   if (blocked.length === 0) return claim;
   const chats = casesNamed(view, claim.explains).filter(isChat);
   // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
-  const keys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
-  const alsoExplained = blocked.filter(({ cell }) => keys.has(chatKey(cell, cell.node)));
+  const keys = new Set(chats.flatMap(({ cell: chat }) => [chatKey(chat, chat.node), chatKey(chat, undefined)]));
+  const alsoExplained = blocked.filter(({ cell: testCase }) => keys.has(chatKey(testCase, testCase.node)));
   return { ...claim, explains: [...new Set([...claim.explains, ...alsoExplained.map(({ id }) => id)])] };
 }

@@ -5,6 +5,10 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
+// A cluster can be tested from several machines, called vantage points. If only some of them cannot reach a component, the network link is at
+// fault. This file rewrites a claim (a proposed finding) accordingly. A claim blames `culprits`, each with a kind (`factor`; `entry` is the
+// balancer) and a name (`level`). A `VantageView` holds the test cases (`cells`) of one vantage point.
+
 /** Rules report these findings when a component does not respond. From one machine, they cannot distinguish that from a broken link. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',
@@ -24,7 +28,7 @@ function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | 
   return STORE_NAMES[first.level] ?? first.level;
 }
 
-/** Returns a key that identifies a test case across vantage points (the machines that probed the cluster). */
+/** Returns a key that is the same for a test case at every vantage point. */
 export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
 
 const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
@@ -32,9 +36,11 @@ const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachabl
 /** True if the test case got no response over the link that the claim is about. A request through the balancer uses a different link. */
 function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
   const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
-  return hasCode(testCase, 'no-answer', 'store-unreachable') && (testCase.cell.entry === 'balancer') === blamesBalancer;
+  const usedBalancer = testCase.cell.entry === 'balancer';
+  return hasCode(testCase, 'no-answer', 'store-unreachable') && usedBalancer === blamesBalancer;
 }
 
+/** True if the test case passed, or failed for another reason than a missing response. */
 const responded = (testCase: JudgedCase): boolean => judged(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
 /** Returns the vantage points from which any of these test cases got a response. */
@@ -55,17 +61,15 @@ function findingFor(claim: Claim, from: string): NamedFinding {
 }
 
 /**
- * Rewrites the claim (a proposed finding) that a component is unreachable to blame the network link, if another vantage point reaches the
- * component. Returns undefined for any other claim, and if no vantage point reaches it.
+ * Replaces a claim that a component is unreachable with one that blames the link, if another vantage point reaches the component.
+ * Returns undefined for any other claim, and if no vantage point reaches the component.
  */
 export function brokenLink(claim: Claim, view: VantageView, others: readonly VantageView[]): Claim | undefined {
   const { id, culprits, facts, next } = claim.finding;
   if (!UNREACHABLE_FINDINGS.includes(id) && !DROPPED_CONNECTION_FINDINGS.includes(id)) return undefined;
   const explained = casesNamed(view, claim.explains);
-  const reached = reachedFrom(
-    explained.filter((testCase) => gotNoResponse(testCase, claim)),
-    others,
-  );
+  const unanswered = explained.filter((testCase) => gotNoResponse(testCase, claim));
+  const reached = reachedFrom(unanswered, others);
   if (reached.length === 0) return undefined;
   const suspects: readonly Suspect[] = [
     ...culprits.filter(({ factor }) => factor !== 'everything'),

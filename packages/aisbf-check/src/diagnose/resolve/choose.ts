@@ -5,8 +5,12 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
 import { type Outranks, outranks } from './outranks.js';
 
+// Diagnosis rules propose claims (possible findings), and several claims may explain the same test cases. This file picks a small set of claims
+// that explains them all. A finding "outranks" another if its definition says that it is preferred where both explain the same failures.
+
 interface Candidate {
   readonly claim: Claim;
+  /** The test cases that the claim explains, among those that need an explanation. */
   readonly covers: ReadonlySet<CaseId>;
   /** The position in which the claim was proposed. It breaks ties, so that the result does not depend on names. */
   readonly index: number;
@@ -15,17 +19,18 @@ interface Candidate {
 const isSubset = (a: ReadonlySet<CaseId>, b: ReadonlySet<CaseId>): boolean => [...a].every((id) => b.has(id));
 
 /**
- * Drops redundant candidates and sorts the rest, preferred ones first. A candidate is redundant if another one covers all its test cases
- * and either outranks it, or is larger or earlier and not outranked by it.
+ * Drops redundant candidates and sorts the rest, preferred ones first. A candidate is redundant if a better one covers all its test cases.
+ * "Better" first means outranking it. Among the remaining candidates, it means being larger or proposed earlier.
  */
 function rankCandidates(all: readonly Candidate[], isPreferred: Outranks): readonly Candidate[] {
-  const wins = (one: Candidate, other: Candidate): boolean => isPreferred(one.claim.finding.id, other.claim.finding.id);
-  const isFirst = (one: Candidate, other: Candidate): boolean => one.covers.size > other.covers.size || one.index < other.index;
+  const outranksCandidate = (one: Candidate, other: Candidate): boolean => isPreferred(one.claim.finding.id, other.claim.finding.id);
+  const isLargerOrEarlier = (one: Candidate, other: Candidate): boolean => one.covers.size > other.covers.size || one.index < other.index;
   const dropDominated = (candidates: readonly Candidate[], isBetter: (one: Candidate, other: Candidate) => boolean): readonly Candidate[] =>
     candidates.filter((one) => !candidates.some((other) => other !== one && isSubset(one.covers, other.covers) && isBetter(other, one)));
   // The 2 criteria are applied in turn. Applied together, they could make 3 candidates eliminate each other in a cycle.
-  const remaining = dropDominated(dropDominated(all, wins), (one, other) => isFirst(one, other) && !wins(other, one));
-  const outrankedByCount = new Map(remaining.map((one) => [one, remaining.filter((other) => wins(other, one)).length]));
+  const notOutranked = dropDominated(all, outranksCandidate);
+  const remaining = dropDominated(notOutranked, (one, other) => isLargerOrEarlier(one, other) && !outranksCandidate(other, one));
+  const outrankedByCount = new Map(remaining.map((one) => [one, remaining.filter((other) => outranksCandidate(other, one)).length]));
   return remaining.toSorted((a, b) => (outrankedByCount.get(a) ?? 0) - (outrankedByCount.get(b) ?? 0));
 }
 
@@ -34,34 +39,38 @@ function rankCandidates(all: readonly Candidate[], isPreferred: Outranks): reado
  * that explains the most remaining failures, and prefers claims whose evidence is not an effect of a cause already picked.
  */
 function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
-  const covering = groupBy(
+  const candidatesByCase = groupBy(
     candidates.flatMap((candidate) => [...candidate.covers].map((id) => ({ id, candidate }))),
     ({ id }) => id,
   );
-  const indispensable = new Set(candidates.filter(({ covers }) => [...covers].some((id) => covering[id]?.length === 1)));
+  const indispensable = new Set(candidates.filter(({ covers }) => [...covers].some((id) => candidatesByCase[id]?.length === 1)));
+  // The gain of a candidate is the number of its test cases that are still unexplained.
   const gains = new Map(candidates.map((candidate) => [candidate, candidate.covers.size]));
   const gain = (candidate: Candidate): number => gains.get(candidate) ?? 0;
   const explained = new Set<CaseId>();
+  // `restsOn` lists the test cases that are a claim's direct evidence.
   const isEffect = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
+  const pickNext = (): Candidate | undefined => {
+    const remaining = candidates.filter((candidate) => gain(candidate) > 0);
+    const soleExplanation = remaining.find((candidate) => indispensable.has(candidate));
+    if (soleExplanation !== undefined) return soleExplanation;
+    const independent = remaining.filter((candidate) => !isEffect(candidate));
+    return maxBy(independent, gain) ?? maxBy(remaining, gain);
+  };
   const picked: Candidate[] = [];
   for (;;) {
-    const remaining = candidates.filter((one) => gain(one) > 0);
-    const surest =
-      remaining.find((one) => indispensable.has(one)) ??
-      maxBy(
-        remaining.filter((one) => !isEffect(one)),
-        gain,
-      ) ??
-      maxBy(remaining, gain);
-    if (surest === undefined) return picked;
-    picked.push(surest);
-    for (const id of surest.claim.explains) {
-      if (!explained.has(id)) for (const { candidate } of covering[id] ?? []) gains.set(candidate, gain(candidate) - 1);
+    const next = pickNext();
+    if (next === undefined) return picked;
+    picked.push(next);
+    for (const id of next.claim.explains) {
+      if (explained.has(id)) continue;
+      for (const { candidate } of candidatesByCase[id] ?? []) gains.set(candidate, gain(candidate) - 1);
       explained.add(id);
     }
   }
 }
 
+/** Picks claims that together explain the target test cases, and returns them in their original order. */
 function cover(claims: readonly Claim[], targets: ReadonlySet<CaseId>, isPreferred: Outranks): readonly Claim[] {
   const all = claims
     .map((claim, index): Candidate => ({ claim, index, covers: new Set(claim.explains.filter((id) => targets.has(id))) }))
@@ -91,12 +100,14 @@ export function choose(
       const failures = explains.filter((id) => failedIds.has(id));
       return isPreferred(chosen.finding.id, finding.id) && failures.length > 0 && failures.every((id) => chosen.explains.includes(id));
     });
+  // A standalone claim rests on what nodes report about themselves, so it needs no failed test case.
   const standalone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
   return [...new Set([...forFailures, ...cover(withoutFailures, stillOpen, isPreferred), ...standalone])];
 }
 
 /** Applies {@link choose} to the test cases of a run. */
 export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const [failing, inconclusive] = partition(view.cells.filter(didNotPass), failed);
+  const { cells: testCases } = view;
+  const [failing, inconclusive] = partition(testCases.filter(didNotPass), failed);
   return choose(claims, new Set(failing.map(({ id }) => id)), new Set(inconclusive.map(({ id }) => id)));
 }

@@ -5,6 +5,9 @@ import { suspectsName } from '../../model/fingerprint.js';
 import type { Claim } from '../rule.js';
 import { brokenLink, caseName } from './broken-link.js';
 
+// Combines the diagnoses of a cluster that was tested from several machines, called vantage points. A claim is a proposed finding.
+// A `VantageView` holds the name (`vantage`) and the test cases (`cells`) of one vantage point. `caseName` identifies a test case across them.
+
 /** A claim, with the vantage point whose results led to it. */
 interface VantageClaim {
   readonly view: VantageView;
@@ -13,31 +16,34 @@ interface VantageClaim {
 
 /** Returns the other vantage points that ran the same test cases without making the claim, and how many of those test cases failed. */
 function resultsElsewhere(
-  seen: readonly VantageClaim[],
+  equalClaims: readonly VantageClaim[],
   vantages: readonly VantageView[],
 ): { readonly from: readonly string[]; readonly failed: number } {
-  const failures = new Set(seen.flatMap(({ view, claim }) => casesNamed(view, claim.explains).filter(failed).map(caseName)));
-  const others = vantages.filter((one) => !seen.some(({ view }) => view === one));
-  const same = others.map(({ vantage, cells }) => ({
+  const failedCases = equalClaims.flatMap(({ view, claim }) => casesNamed(view, claim.explains).filter(failed));
+  const failedKeys = new Set(failedCases.map(caseName));
+  const otherVantages = vantages.filter((vantage) => !equalClaims.some(({ view }) => view === vantage));
+  const results = otherVantages.map(({ vantage, cells: testCases }) => ({
     vantage,
-    cells: cells.filter((testCase) => judged(testCase) && failures.has(caseName(testCase))),
+    sameCases: testCases.filter((testCase) => judged(testCase) && failedKeys.has(caseName(testCase))),
   }));
   return {
-    from: same.filter(({ cells }) => cells.length > 0).map(({ vantage }) => vantage),
-    failed: same.reduce((sum, { cells }) => sum + cells.filter(failed).length, 0),
+    from: results.filter(({ sameCases }) => sameCases.length > 0).map(({ vantage }) => vantage),
+    failed: results.reduce((sum, { sameCases }) => sum + sameCases.filter(failed).length, 0),
   };
 }
 
-/** Merges equal claims. If the same test cases pass from other vantage points, the network path is added as a rival cause. */
-function mergeClaims(seen: readonly VantageClaim[], vantages: readonly VantageView[]): Claim | undefined {
-  const [first] = seen;
+/** Merges equal claims. If the same test cases pass from other vantage points, the network path is added as an alternative cause (rival). */
+function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly VantageView[]): Claim | undefined {
+  const [first] = equalClaims;
   if (first === undefined) return undefined;
-  const explains = unique(seen.flatMap(({ claim }) => claim.explains));
-  const { from, failed: failures } = resultsElsewhere(seen, vantages);
+  const explains = unique(equalClaims.flatMap(({ claim }) => claim.explains));
+  const { from, failed: failures } = resultsElsewhere(equalClaims, vantages);
   const { finding } = first.claim;
+  // `culprits` are the blamed components. Each has a kind (`factor`) and a name (`level`).
   const blamesVantage = finding.culprits.some(({ factor }) => factor === 'vantage');
-  if (blamesVantage || from.length === 0 || failures > 0) return { ...first.claim, explains };
-  const affectedVantages = unique(seen.map(({ view }) => view.vantage));
+  const passesElsewhere = from.length > 0 && failures === 0;
+  if (blamesVantage || !passesElsewhere) return { ...first.claim, explains };
+  const affectedVantages = unique(equalClaims.map(({ view }) => view.vantage));
   const rival: readonly Suspect[] = affectedVantages.map((level) => ({ factor: 'vantage', level }));
   return {
     ...first.claim,
@@ -45,6 +51,7 @@ function mergeClaims(seen: readonly VantageClaim[], vantages: readonly VantageVi
     finding: {
       ...finding,
       facts: [`only from ${affectedVantages.join(', ')}: the same test cases pass from ${from.join(', ')}`, ...finding.facts],
+      // With a rival, a cause that was certain (`attributed`) is only the most likely one.
       attribution: finding.attribution === 'attributed' ? 'ambiguous' : finding.attribution,
       rivals: [...finding.rivals, rival],
     },
@@ -54,19 +61,19 @@ function mergeClaims(seen: readonly VantageClaim[], vantages: readonly VantageVi
 const claimKey = ({ finding }: Claim): string => `${finding.id}: ${suspectsName(finding.culprits)}`;
 
 /**
- * Returns the claims (proposed findings) for a cluster that was probed from several vantage points (machines). The rules run for each vantage
- * point separately, and equal claims are merged. If a component responds to one vantage point and not to another, the link is blamed.
+ * Runs `claimsFrom` for each vantage point separately, and merges equal claims. If a component responds to one vantage point and not to
+ * another, the link is blamed.
  */
 export function claimsAcross(vantages: readonly VantageView[], claimsFrom: (view: VantageView) => readonly Claim[]): readonly Claim[] {
   const claimed = vantages.flatMap((view): readonly VantageClaim[] => {
-    const others = vantages.filter((one) => one !== view);
+    const others = vantages.filter((other) => other !== view);
     return claimsFrom(view).map((claim) => ({ view, claim: brokenLink(claim, view, others) ?? claim }));
   });
   const byKey = new Map<string, VantageClaim[]>();
-  for (const seen of claimed) {
-    const known = byKey.get(claimKey(seen.claim));
-    if (known === undefined) byKey.set(claimKey(seen.claim), [seen]);
-    else known.push(seen);
+  for (const vantageClaim of claimed) {
+    const known = byKey.get(claimKey(vantageClaim.claim));
+    if (known === undefined) byKey.set(claimKey(vantageClaim.claim), [vantageClaim]);
+    else known.push(vantageClaim);
   }
-  return [...byKey.values()].flatMap((seen) => mergeClaims(seen, vantages) ?? []);
+  return [...byKey.values()].flatMap((equalClaims) => mergeClaims(equalClaims, vantages) ?? []);
 }

@@ -7,17 +7,25 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { locatedClaims } from './located-claims.js';
 
+// Two methods explain failed test cases. Hand-written rules make claims (proposed findings), and a statistical comparison makes attributions.
+// This file lets one attribution replace several claims that describe only its symptoms. Both blame `culprits`, each with a kind (`factor`, such
+// as node) and a name (`level`). `cells` are test cases, and a store is MySQL or Redis.
+
 const suspectsKey = (suspects: readonly Suspect[]): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
     .toSorted()
     .join();
 
-/** True if the attribution is reliable enough to replace the claim: it has no rivals, or the claim names its suspects too. */
-const canReplace = ({ kind, culprits }: Attribution, { finding }: Claim): boolean =>
-  kind === 'attributed' ||
-  kind === 'everything' ||
-  (kind !== 'unattributed' && culprits.every((own) => finding.culprits.some((suspect) => suspectsKey([own]) === suspectsKey([suspect]))));
+const includesSuspect = (suspects: readonly Suspect[], wanted: Suspect): boolean =>
+  suspects.some((suspect) => suspectsKey([suspect]) === suspectsKey([wanted]));
+
+/** True if the attribution is reliable enough to replace the claim: it is certain, or the claim blames the same suspects too. */
+function canReplace({ kind, culprits }: Attribution, { finding }: Claim): boolean {
+  const isCertain = kind === 'attributed' || kind === 'everything';
+  if (isCertain) return true;
+  return kind !== 'unattributed' && culprits.every((culprit) => includesSuspect(finding.culprits, culprit));
+}
 
 const BACKEND_FACTORS: readonly string[] = ['provider', 'store'];
 
@@ -26,12 +34,12 @@ const BACKEND_FACTORS: readonly string[] = ['provider', 'store'];
  * failures of that provider, and the damage that one node does to a store is visible in the store.
  */
 function blamesBackendInstead({ finding }: Claim, { culprits }: Attribution): boolean {
-  const others = finding.culprits.filter((suspect) => !culprits.some((own) => suspectsKey([own]) === suspectsKey([suspect])));
+  const others = finding.culprits.filter((suspect) => !includesSuspect(culprits, suspect));
   return others.length > 0 && others.every(({ factor }) => BACKEND_FACTORS.includes(factor));
 }
 
 /** If the attribution blames a store, returns the claims against nodes, provided that together they name every node. */
-function onEveryNode(claims: readonly Claim[], { culprits }: Attribution, nodes: readonly string[]): readonly Claim[] {
+function claimsAgainstAllNodes(claims: readonly Claim[], { culprits }: Attribution, nodes: readonly string[]): readonly Claim[] {
   if (culprits.some(({ factor }) => factor !== 'store')) return [];
   const onNodes = claims.filter(({ finding }) => finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === 'node'));
   const named = new Set(onNodes.flatMap(({ finding }) => finding.culprits.map(({ level }) => level)));
@@ -39,17 +47,17 @@ function onEveryNode(claims: readonly Claim[], { culprits }: Attribution, nodes:
 }
 
 /** True if a claim may describe only one symptom of a larger cause. */
-const canBePart = ({ finding }: Claim): boolean =>
+const mayBeSymptom = ({ finding }: Claim): boolean =>
   finding.culprits.some(({ factor }) => factor === 'node' || BACKEND_FACTORS.includes(factor));
 
 /**
- * Each rule looks at one kind of failure, so a cause that no rule knows can look like many. A node that fails every request looks like a
- * node that cannot reach any of 5 providers. If the statistics single out one component, it replaces 2 or more claims about its symptoms.
+ * Each rule looks at one kind of failure, so a cause that no rule knows can look like many causes. For example, a node that fails every request
+ * looks like a node that cannot reach each of 5 providers. An attribution replaces 2 or more such claims about its symptoms.
  * It replaces a single claim only if it also explains failures that no rule explains.
  *
  * @returns the claims that remain, and the causes that replace the others
  */
-function withOneCause(
+function replaceSymptoms(
   claims: readonly Claim[],
   attributions: readonly Attribution[],
   nodes: readonly string[],
@@ -60,11 +68,12 @@ function withOneCause(
     const attributedIds = new Set(attribution.cells.map(({ id }) => id));
     const cause = suspectsKey(attribution.culprits);
     const overlapping = remaining.filter((claim) => canReplace(attribution, claim) && claim.explains.some((id) => attributedIds.has(id)));
-    const nodeClaims = onEveryNode(overlapping, attribution, nodes);
+    const nodeClaims = claimsAgainstAllNodes(overlapping, attribution, nodes);
     const symptoms = overlapping.filter((claim) => nodeClaims.includes(claim) || blamesBackendInstead(claim, attribution));
     const explained = new Set(remaining.flatMap(({ explains }) => explains));
     const explainsMore = attribution.cells.some(({ id }) => !explained.has(id));
-    if (symptoms.length < (explainsMore ? 1 : 2)) continue;
+    const minSymptoms = explainsMore ? 1 : 2;
+    if (symptoms.length < minSymptoms) continue;
     remaining = remaining.filter((claim) => !symptoms.includes(claim));
     // A rule's finding about the same component is more specific, so it is kept instead.
     if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === cause)) causes.push(attribution);
@@ -72,17 +81,20 @@ function withOneCause(
   return { claims: remaining, causes };
 }
 
-/** A single claim that explains every failure cannot be part of a larger cause. Skipping the search then saves half of a diagnosis. */
-function canHaveParts(view: RunView, claims: readonly Claim[]): boolean {
-  const possible = claims.filter(canBePart).length;
-  if (possible !== 1) return possible > 1;
+/** True if a common cause is possible: several claims may be symptoms, or one may be and some failures are unexplained. The search is slow. */
+function mayHaveCommonCause(view: RunView, claims: readonly Claim[]): boolean {
+  const symptomCount = claims.filter(mayBeSymptom).length;
+  if (symptomCount === 0) return false;
+  if (symptomCount > 1) return true;
   const explained = new Set(claims.flatMap(({ explains }) => explains));
   return view.cells.some((testCase) => isFailure(testCase) && !explained.has(testCase.id));
 }
 
 /** Replaces claims (proposed findings) that each describe a symptom of one cause with the cause that the statistical engine finds. */
 export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  if (!canHaveParts(view, claims)) return claims;
-  const { claims: remaining, causes } = withOneCause(claims, attributionsOf(view, new Set()), nodesOf(view));
+  if (!mayHaveCommonCause(view, claims)) return claims;
+  // No test case is excluded as explained, so the statistics see all failures.
+  const attributions = attributionsOf(view, new Set());
+  const { claims: remaining, causes } = replaceSymptoms(claims, attributions, nodesOf(view));
   return [...remaining, ...locatedClaims(view, causes)];
 }

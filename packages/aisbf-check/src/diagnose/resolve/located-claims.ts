@@ -4,6 +4,10 @@ import type { Attribution } from '../locate/cases/attribution.js';
 import type { Claim } from '../rule.js';
 import { withAspects } from './aspects.js';
 
-/** Converts the causes that the statistical engine found into claims (proposed findings), like those that rules make. */
+/** Converts attributions (causes of failures that were found statistically) into claims (proposed findings). */
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
-  attributions.map((attribution) => withAspects(view, attributedClaim(view, attribution)));
+  attributions.map((attribution) => {
+    const claim = attributedClaim(view, attribution);
+    // A failed chat also leaves its latency, cost and streaming test cases without a result, so the claim is extended to explain those.
+    return withAspects(view, claim);
+  });

@@ -20,6 +20,10 @@ import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
+// A "source" is a component, or a link between 2 components, at which requests fail. Its `Series` holds that component or those 2 ends (`site`),
+// and the requests that passed through (`samples`). A source that fails only some requests breaks test cases of every kind, and each kind gets its
+// own claim (proposed finding). This file merges those claims. `restsOn(testCase, source)` is true if a request of the test case failed there.
+
 /** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
 const MISSING_DATA_CODES: readonly ResultCode[] = [
   'key-nowhere',
@@ -33,21 +37,24 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
 /** True if a failure at the source affected the test case, either in a recorded request or in one that only its result reveals. */
 function isAffectedBy(view: RunView, testCase: JudgedCase, source: Series): boolean {
   if (restsOn(testCase, source)) return true;
+  const needsStore = (id: string): boolean =>
+    Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'));
   const usesSource = source.site.every(({ kind, id }) => {
-    if (kind === 'store')
-      return (
-        Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'))
-      );
+    if (kind === 'store') return needsStore(id);
     return kind === 'node' ? servedNode(testCase) === id : testCase.cell.entry === 'balancer';
   });
+  const endsAtStore = source.site.at(-1)?.kind === 'store';
   const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
+  // `basis.author` is the component that produced the failing response.
   const isErrorOfUnknownOrigin = count(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
-  return usesSource && (isBlocked(testCase) || isErrorOfUnknownOrigin || (source.site.at(-1)?.kind === 'store' && isStoreSymptom));
+  return usesSource && (isBlocked(testCase) || isErrorOfUnknownOrigin || (endsAtStore && isStoreSymptom));
 }
 
+/** Builds the fallback claim for a source that no existing claim blames. It quotes the most frequent error message. */
 function generalClaim(source: Series): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
-  const [message, times] = maxBy(Object.entries(countBy(failuresIn(source.samples), (one) => one.said ?? '')), ([, n]) => n) ?? [];
+  const countByMessage = countBy(failuresIn(source.samples), ({ said: errorMessage }) => errorMessage ?? '');
+  const [message, times] = maxBy(Object.entries(countByMessage), ([, occurrences]) => occurrences) ?? [];
   return makeClaim('one-source', {
     finding: { id: 'requests-fail', variants: [site, patternOfSeries(source)?.pattern], values: {} },
     suspects: suspectsAt(source),
@@ -57,47 +64,52 @@ function generalClaim(source: Series): Claim {
   });
 }
 
-const hasFaultyEnd = (claims: readonly Claim[], { site }: Series): boolean =>
-  site.length > 1 &&
-  claims.some((claim) => claim.finding.severity !== 'warning' && site.some((end) => isNamedBy(claim, { site: [end], samples: [] })));
+/** True if the source is a link, and a claim that is more than a warning already blames one of its ends. */
+function hasFaultyEnd(claims: readonly Claim[], { site }: Series): boolean {
+  const isLink = site.length > 1;
+  const blamesAnEnd = (claim: Claim): boolean => site.some((end) => isNamedBy(claim, { site: [end], samples: [] }));
+  return isLink && claims.some((claim) => claim.finding.severity !== 'warning' && blamesAnEnd(claim));
+}
 
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Series): readonly Claim[] {
-  const effects = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
-  const ids = new Set(effects.map(({ id }) => id));
-  const overlapping = claims.filter(({ explains }) => explains.some((id) => ids.has(id)));
+  const { cells: testCases } = view;
+  const effects = testCases.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
+  const effectIds = new Set(effects.map(({ id }) => id));
+  const overlapping = claims.filter(({ explains }) => explains.some((id) => effectIds.has(id)));
+  if (!effects.some((testCase) => restsOn(testCase, source))) return claims;
   // A claim about a setting is kept, because it says why requests fail and not only where.
-  if (
-    !effects.some((testCase) => restsOn(testCase, source)) ||
-    overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting')
-  )
-    return claims;
+  const blamesSetting = overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting');
+  if (blamesSetting) return claims;
+  const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesNamed(view, claim.restsOn ?? claim.explains);
+  // A claim is a symptom if the source accounts for all its failures or, without failures, for all its evidence.
   const isSymptom = (claim: Claim): boolean => {
-    const evidenceCases = casesNamed(view, claim.restsOn ?? claim.explains);
-    return (evidenceCases.some(failed) ? evidenceCases.filter(failed) : evidenceCases).every(({ id }) => ids.has(id));
+    const evidenceCases = evidenceCasesOf(claim);
+    const failures = evidenceCases.filter(failed);
+    return (failures.length > 0 ? failures : evidenceCases).every(({ id }) => effectIds.has(id));
   };
-  const countCasesAtSource = (claim: Claim): number =>
-    casesNamed(view, claim.restsOn ?? claim.explains).filter((testCase) => restsOn(testCase, source)).length;
+  const countCasesAtSource = (claim: Claim): number => evidenceCasesOf(claim).filter((testCase) => restsOn(testCase, source)).length;
+  // Among the claims that already blame the source, the one with the most evidence there absorbs the symptoms.
   const sourceClaim = maxBy(
     overlapping.filter((claim) => isNamedBy(claim, source) && (countCasesAtSource(claim) > 0 || !isSymptom(claim))),
     countCasesAtSource,
   );
   const [symptoms, others] = partition(claims, (claim) => claim === sourceClaim || (overlapping.includes(claim) && isSymptom(claim)));
   const explained = new Set(others.flatMap(({ explains }) => explains));
-  if (symptoms.length === 0 && effects.every((testCase) => explained.has(testCase.id) || !restsOn(testCase, source))) return claims;
+  const hasUnexplainedFailure = effects.some((testCase) => !explained.has(testCase.id) && restsOn(testCase, source));
+  if (symptoms.length === 0 && !hasUnexplainedFailure) return claims;
   // If one end of a link is already blamed, inconclusive test cases alone do not justify a finding about the link.
   if (symptoms.length === 0 && !effects.some(failed) && hasFaultyEnd(claims, source)) return claims;
-  const explains = [...new Set([...symptoms.flatMap((part) => part.explains), ...[...ids].filter((id) => !explained.has(id))])];
-  const mergedClaim = { ...(sourceClaim ?? generalClaim(source)), explains };
-  return sourceClaim === undefined
-    ? [...others, mergedClaim]
-    : claims.flatMap((one) => (one === sourceClaim ? mergedClaim : symptoms.includes(one) ? [] : one));
+  const symptomIds = symptoms.flatMap((symptom) => symptom.explains);
+  const unexplainedIds = [...effectIds].filter((id) => !explained.has(id));
+  const explains = [...new Set([...symptomIds, ...unexplainedIds])];
+  if (sourceClaim === undefined) return [...others, { ...generalClaim(source), explains }];
+  const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
+  return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains } : claim));
 }
 
-/**
- * A source is a component or link at which requests fail. If it fails only some requests, it breaks test cases of every kind, and each kind
- * gets its own claim (proposed finding). This step merges them into the claim that names the source, or else into `requests-fail`.
- */
+/** Merges the claims of each source into the claim that blames that source, or else into a new `requests-fail` claim. */
 export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  if (view.vantages !== undefined || !view.cells.some(didNotPass)) return claims;
-  return sourcesIn(seriesIn(view)).reduce((left, source) => mergeClaimsOfSource(view, left, source), claims);
+  const isFromSeveralMachines = view.vantages !== undefined;
+  if (isFromSeveralMachines || !view.cells.some(didNotPass)) return claims;
+  return sourcesIn(seriesIn(view)).reduce((remaining, source) => mergeClaimsOfSource(view, remaining, source), claims);
 }

@@ -5,6 +5,10 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 
+// Finds the test cases that have no result only because of a problem that is already reported. A probe is one request that a test case needs.
+// Its `Observation` holds the request (`question`) and the outcome, which is `withheld` if the probe was skipped. A finding blames `culprits`,
+// each with a kind (`factor`; `entry` is the balancer) and a name (`level`). `cells` are test cases, and a `verdict` is a test result.
+
 /** A finding and the test cases that it explains. */
 interface ExplainingFinding {
   readonly finding: Pick<Finding, 'culprits' | 'severity'>;
@@ -21,15 +25,17 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'not-in-response',
 ];
 
-const evidenceOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
+/** Returns the probes on which the result of a test case is based. */
+const probesOf = ({ verdict }: JudgedCase, { seen: observationsByKey }: RunView): readonly Observation[] =>
+  verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
 /** True if the test case lacks a result because of the run, its permissions, the cluster file or this machine. */
 function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   const { data } = testCase.verdict;
   if (isUndeclared(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because'])) return true;
+  // The code `observer-failed` reports a problem on the machine that runs the tests. With the reason `busy`, a finding may still explain it.
   if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
-  return evidenceOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
+  return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
 }
 
 /** True if a probe got no response, an HTTP error or a truncated response. */
@@ -50,6 +56,7 @@ function targetOf({ question }: Observation): string {
 const servedBy = ({ outcome }: Observation): string | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
 
+/** Returns the provider of a chat if it is known, and otherwise all providers that the chat may have reached. */
 const providersOf = ({ factors, verdict }: JudgedCase): readonly string[] => {
   const { provider = verdict.factors?.provider, candidates = verdict.factors?.candidates ?? [] } = factors;
   return provider === undefined ? candidates : [provider];
@@ -61,14 +68,18 @@ const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'bal
 function involvesSuspect(suspect: Suspect, testCase: JudgedCase, observation: Observation): boolean {
   const { factor, level } = suspect;
   const target = targetOf(observation);
-  if (factor === 'node')
-    return target === `${NODE_PREFIX}${level}` || (target === 'balancer' && (servedBy(observation) ?? level) === level);
+  if (factor === 'node') {
+    if (target !== 'balancer') return target === `${NODE_PREFIX}${level}`;
+    const chosenNode = servedBy(observation);
+    return chosenNode === undefined || chosenNode === level;
+  }
   if (factor === 'entry') return target === 'balancer';
   if (factor === 'provider') return providersOf(testCase).includes(level);
   if (factor === 'identity') return testCase.cell.identity === level || observation.question.factors.identity === level;
   return factor === 'route' && testCase.cell.route === level;
 }
 
+/** The kinds of suspect that `involvesSuspect` can match to a single probe. */
 const SPECIFIC_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provider', 'identity', 'route'];
 
 /** True if the test case needed the results of other test cases. */
@@ -84,13 +95,13 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
   // A shared suspect such as a store affects every target where the finding has a failed probe, and the balancer in front of such a node.
   const isShared = specificSuspects.length < finding.culprits.length;
   const affectedTargets = new Set(
-    isShared ? explainedCases.flatMap((testCase) => evidenceOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
+    isShared ? explainedCases.flatMap((testCase) => probesOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
   );
-  if ([...affectedTargets].some((place) => place.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
-  const checks = new Set(explainedCases.filter(failed).map(({ cell }) => cell.check));
+  if ([...affectedTargets].some((target) => target.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
+  const failingChecks = new Set(explainedCases.filter(failed).map(({ cell }) => cell.check));
   return (testCase, failedProbes) => {
-    // Without a failed probe of its own, the test case is explained if those it was to be compared with failed.
-    if (failedProbes.length === 0) return needsOtherResults(testCase) && checks.has(testCase.cell.check);
+    // A test case without a failed probe is explained if it depends on other test cases of its check, and the finding explains failures there.
+    if (failedProbes.length === 0) return needsOtherResults(testCase) && failingChecks.has(testCase.cell.check);
     return failedProbes.some(
       (probe) => affectedTargets.has(targetOf(probe)) || specificSuspects.some((suspect) => involvesSuspect(suspect, testCase, probe)),
     );
@@ -98,7 +109,7 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
 }
 
 /** True if a chat may have been skipped because of the other one: both use the same provider, on the same node or through the balancer. */
-const isHeldBackFor = (testCase: JudgedCase, other: JudgedCase): boolean =>
+const mayBeSkippedBecauseOf = (testCase: JudgedCase, other: JudgedCase): boolean =>
   (isThroughBalancer(other) || isThroughBalancer(testCase) || other.cell.node === testCase.cell.node) &&
   providersOf(testCase).some((provider) => providersOf(other).includes(provider));
 
@@ -110,20 +121,23 @@ export function missingResults(view: RunView, known: readonly ExplainingFinding[
   const serious = known.filter(({ finding }) => finding.severity !== 'warning');
   if (serious.length === 0) return [];
   const explained = new Set(known.flatMap(({ cells }) => cells));
-  const open = view.cells.filter(
+  const withoutResult = view.cells.filter(
     (testCase) =>
       (testCase.verdict.status === 'unknown' || testCase.verdict.status === 'not-evaluated') &&
       !explained.has(testCase.id) &&
       !isUnrelatedToCluster(testCase, view),
   );
-  const explainers = serious.map((one) => explainerFor(one, view));
-  const direct = open.filter((testCase) => {
-    const failedProbes = evidenceOf(testCase, view).filter(isFailedProbe);
+  const explainers = serious.map((finding) => explainerFor(finding, view));
+  const directlyExplained = withoutResult.filter((testCase) => {
+    const failedProbes = probesOf(testCase, view).filter(isFailedProbe);
     return explainers.some((explains) => explains(testCase, failedProbes));
   });
-  const roots = [...casesNamed(view, new Set(serious.flatMap(({ cells }) => cells))), ...direct].filter(
-    (testCase) => !hasCode(testCase, 'withheld'),
+  const seriousIds = new Set(serious.flatMap(({ cells }) => cells));
+  const wasSkipped = (testCase: JudgedCase): boolean => hasCode(testCase, 'withheld');
+  // A chat is skipped after another chat with the same provider has failed. These are the test cases that can have caused such a skip.
+  const triggers = [...casesNamed(view, seriousIds), ...directlyExplained].filter((testCase) => !wasSkipped(testCase));
+  const heldBack = withoutResult.filter(
+    (testCase) => wasSkipped(testCase) && triggers.some((trigger) => mayBeSkippedBecauseOf(testCase, trigger)),
   );
-  const heldBack = open.filter((testCase) => hasCode(testCase, 'withheld') && roots.some((root) => isHeldBackFor(testCase, root)));
-  return [...new Set([...direct, ...heldBack].map(({ id }) => id))];
+  return [...new Set([...directlyExplained, ...heldBack].map(({ id }) => id))];
 }

@@ -6,7 +6,7 @@ import { detectionsOf } from '../findings/definition.js';
 import { mayBeChance } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-/** The result codes that some finding definition handles. The literal ones occur only in a definition's `where` or among its effects. */
+/** The result codes that some finding definition handles. Most are declared in `codes`. Those listed here are tested only inside callbacks. */
 const KNOWN_CODES: readonly ResultCode[] = [
   ...catalogue.flatMap(detectionsOf).flatMap(({ codes = [] }) => codes),
   'balancer-failed',
@@ -18,23 +18,28 @@ const KNOWN_CODES: readonly ResultCode[] = [
   'upstream-failed',
 ];
 
-/** Custom checks are excluded, because they use their own code for any failure, even for the effect of a known cause. */
-const isUnknownConclusion = (testCase: JudgedCase): boolean =>
-  failed(testCase) &&
-  !mayBeChance(testCase) &&
-  !hasCode(testCase, ...KNOWN_CODES) &&
-  allChecks.some(({ id }) => id === testCase.cell.check);
+/** True if the test case failed with a result code that cannot be random, and that no finding definition handles. */
+function isUnhandledFailure(testCase: JudgedCase): boolean {
+  const isDefiniteFailure = failed(testCase) && !mayBeChance(testCase);
+  if (!isDefiniteFailure || hasCode(testCase, ...KNOWN_CODES)) return false;
+  // Only built-in checks count. A custom check uses its own code for any failure, even for the effect of a known cause.
+  return allChecks.some(({ id }) => id === testCase.cell.check);
+}
 
 /**
- * Drops claims (proposed findings) that rest only on single responses and would hide a failure whose result code no rule knows. That failure
- * may be their real cause. The statistical attribution then names the component and quotes the reason that the check gave.
+ * Drops the claims (proposed findings) that are guesses. A guess has only possibly random failures as its evidence, yet lists an unhandled
+ * failure among its effects. The unhandled failure may be the real cause, so it is left to the statistical search for causes.
  */
 export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const named = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));
-  const unknown = new Set(view.cells.filter((testCase) => isUnknownConclusion(testCase) && !named.has(testCase.id)).map(({ id }) => id));
-  const isGuess = ({ restsOn, explains }: Claim): boolean =>
-    restsOn !== undefined &&
-    explains.some((id) => unknown.has(id)) &&
-    casesNamed(view, restsOn).every((testCase) => failed(testCase) && mayBeChance(testCase));
-  return unknown.size === 0 ? claims : claims.filter((claim) => !isGuess(claim));
+  const { cells: testCases } = view;
+  // `explains` lists all test cases that a claim accounts for. `restsOn` lists those that are its direct evidence (default: all of them).
+  const evidenceIds = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));
+  const unhandledFailures = testCases.filter((testCase) => isUnhandledFailure(testCase) && !evidenceIds.has(testCase.id));
+  const unhandledIds = new Set(unhandledFailures.map(({ id }) => id));
+  const isGuess = ({ restsOn, explains }: Claim): boolean => {
+    const hidesUnhandledFailure = explains.some((id) => unhandledIds.has(id));
+    if (restsOn === undefined || !hidesUnhandledFailure) return false;
+    return casesNamed(view, restsOn).every((testCase) => failed(testCase) && mayBeChance(testCase));
+  };
+  return unhandledIds.size === 0 ? claims : claims.filter((claim) => !isGuess(claim));
 }

@@ -4,30 +4,31 @@ import { isProviderCode } from '../facts/controls.js';
 import { isBlockedByCooldown } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
+// After calls to a provider fail, a node stops calling that provider for a while. This "cooldown" leaves test cases without a result.
+// A claim is a proposed finding, and `claim.explains` lists the test cases that it accounts for.
+
 /** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
 const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boolean =>
-  failed(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((one) => providers.includes(one));
+  failed(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));
 
 /**
- * A node stops calling a failing provider for a while, so this cooldown is evidence about the provider. A claim (proposed finding) against a
- * node or an identity may explain it only if it also explains a failed call to that provider. Otherwise this step leaves the cooldown to a
- * claim that explains no failure, if there is one.
+ * Keeps a claim about other failures from also taking the credit for a cooldown. A test case in cooldown is removed from such a claim if:
+ * - the claim explains no failed call to that provider, and
+ * - another claim, which explains no failures at all, accounts for the test case.
  */
 export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const cooldowns = new Set(view.cells.filter(isBlockedByCooldown).map(({ id }) => id));
-  if (cooldowns.size === 0) return claims;
-  const explained = claims.map((claim) => casesNamed(view, claim.explains));
-  const explainedWithoutFailure = new Set(explained.filter((cases) => !cases.some(failed)).flatMap((cases) => cases.map(({ id }) => id)));
+  const { cells: testCases } = view;
+  const cooldownIds = new Set(testCases.filter(isBlockedByCooldown).map(({ id }) => id));
+  if (cooldownIds.size === 0) return claims;
+  const casesByClaim = claims.map((claim) => casesNamed(view, claim.explains));
+  const casesOfFailureFreeClaims = casesByClaim.filter((cases) => !cases.some(failed)).flat();
+  const idsExplainedElsewhere = new Set(casesOfFailureFreeClaims.map(({ id }) => id));
   return claims.map((claim, index) => {
-    const cases = explained[index] ?? [];
+    const cases = casesByClaim[index] ?? [];
     if (!cases.some(failed)) return claim;
-    const unrelated = cases.filter(
-      (testCase) =>
-        cooldowns.has(testCase.id) &&
-        explainedWithoutFailure.has(testCase.id) &&
-        !cases.some((other) => causesCooldown(other, providersOf(testCase))),
-    );
-    const ids = new Set(unrelated.map(({ id }) => id));
-    return ids.size === 0 ? claim : { ...claim, explains: claim.explains.filter((id) => !ids.has(id)) };
+    const isCausedByClaim = (cooldown: JudgedCase): boolean => cases.some((other) => causesCooldown(other, providersOf(cooldown)));
+    const removableCooldowns = cases.filter(({ id }) => cooldownIds.has(id) && idsExplainedElsewhere.has(id));
+    const unrelatedIds = new Set(removableCooldowns.filter((cooldown) => !isCausedByClaim(cooldown)).map(({ id }) => id));
+    return unrelatedIds.size === 0 ? claim : { ...claim, explains: claim.explains.filter((id) => !unrelatedIds.has(id)) };
   });
 }

@@ -7,11 +7,17 @@ import type { Claim } from '../rule.js';
 
 type BalancerClaimParts = Pick<ClaimParts, 'finding' | 'facts' | 'explains'> & Partial<Omit<ClaimParts, 'finding'>>;
 
-/** Builds a claim (a proposed finding) that suspects the balancer. The fields of `parts` override the defaults. */
-export const againstBalancer = (rule: string, view: RunView, parts: BalancerClaimParts): Claim =>
-  makeClaim(rule, {
+/** Returns a command that sends enough requests through the balancer to reach each node twice, with 2 to spare. */
+const probeEachNodeTwice = (view: RunView): string => probeBalancer(view, 2 * nodesOf(view).length + 2);
+
+/** Builds a claim (a proposed finding) that blames the balancer. The fields of `overrides` replace the defaults. */
+export function againstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
+  // A `reach` test case checks that the balancer sends requests to a node. If only those fail, there is no failed request for the user to
+  // repeat. The suggested command (`next`) then shows which nodes the balancer chooses.
+  const isOnlyAboutReach = overrides.explains.every(({ cell: testCase }) => testCase.part === 'reach');
+  return makeClaim(rule, {
     suspects: [balancerSuspect],
-    // If only the choice of upstreams is wrong, no request has failed. The headers of a few responses then show the problem.
-    next: parts.explains.every(({ cell }) => cell.part === 'reach') ? probeBalancer(view, 2 * nodesOf(view).length + 2) : undefined,
-    ...parts,
+    next: isOnlyAboutReach ? probeEachNodeTwice(view) : undefined,
+    ...overrides,
   });
+}

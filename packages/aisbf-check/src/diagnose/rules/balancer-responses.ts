@@ -30,6 +30,10 @@ import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { againstBalancer } from './balancer-claim.js';
 
+// The diagnosis rule for errors that the load balancer generates itself. It proposes claims (possible findings), each with evidence (`facts`)
+// and a command for the user to run (`next`). A `Responded` is a request with its response, and `reading.isFromGateway` is true if a proxy made
+// that response instead of AISBF. `responsesCase` is the test case that evaluates the balancer's responses as a whole.
+
 const BALANCER = 'balancer';
 const TOO_MANY_REQUESTS = 429;
 /** The check `request-size` covers this status, so this rule ignores it. */
@@ -39,16 +43,29 @@ const POSSIBLE_RATE_LIMIT_STATUSES: readonly number[] = [403, 503, 509, 529];
 /** These statuses mean that the balancer timed out while it waited for a response. */
 const TIMEOUT_STATUSES: readonly number[] = [408, 504, 524];
 
+/** A duration counts as about as long as another if it reaches this fraction of it. */
+const SIMILAR_DURATION_RATIO = 0.8;
+/** Chats count as aborted by one time limit if the longest took at most this many times as long as the shortest. */
+const MAX_ABORT_TIME_RATIO = 1.3;
+/** A coincidence with a lower probability is not put down to chance. */
+const SIGNIFICANCE_LEVEL = 0.05;
+/** The most requests that a suggested command sends. */
+const MAX_SUGGESTED_REQUESTS = 100;
+/** A suggested command sends enough requests to show about this many errors. */
+const WANTED_ERROR_COUNT = 4;
+/** The number of requests for each node in a suggested command that pauses between requests. */
+const PAUSED_REQUESTS_PER_NODE = 4;
+
 const NODES_RESPOND_FACT = 'the nodes respond to the same requests when they are probed directly';
 
 /** True if the node also fails when it is probed directly, with no response or the same status. The balancer then only relays that failure. */
 function isRelayedFromNode(view: RunView, { http }: Responded): boolean {
   const { servedBy } = http;
   const reached = servedBy?.node === undefined ? nodesOf(view) : [servedBy.node];
-  const sick = brokenNodes(view);
+  const broken = brokenNodes(view);
   return reached.some(
     (node) =>
-      sick.has(node) ||
+      broken.has(node) ||
       directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer')) ||
       exchangesWith(view, node).some((direct) => direct.reading.isFromGateway && direct.http.status === http.status),
   );
@@ -58,14 +75,15 @@ function isRelayedFromNode(view: RunView, { http }: Responded): boolean {
 function casesFailedBy(view: RunView, errors: readonly Responded[]): readonly JudgedCase[] {
   const keys = new Set(errors.map(({ request }) => request.key));
   const responses = responsesCase(view);
-  const chats = [...casesOf(view, 'route-matrix'), ...casesOf(view, 'streaming')].filter(
-    (testCase) =>
-      testCase.cell.entry === BALANCER && (failed(testCase) || isBlocked(testCase)) && keys.has(testCase.verdict.evidence[0] ?? ''),
-  );
-  const counts =
+  const chats = [...casesOf(view, 'route-matrix'), ...casesOf(view, 'streaming')].filter((testCase) => {
+    const [decisiveRequestKey = ''] = testCase.verdict.evidence;
+    const isFailedOrBlocked = failed(testCase) || isBlocked(testCase);
+    return testCase.cell.entry === BALANCER && isFailedOrBlocked && keys.has(decisiveRequestKey);
+  });
+  const includesResponsesCase =
     responses !== undefined && failedWith(responses, 'balancer-failed') && responses.verdict.evidence.some((key) => keys.has(key));
   // While the balancer generates errors, too few requests may get through to reach every node.
-  return [...chats, ...(counts ? [responses] : []), ...reachCases(view).filter(isBlocked)];
+  return [...chats, ...(includesResponsesCase ? [responses] : []), ...reachCases(view).filter(isBlocked)];
 }
 
 /** All responses through the balancer in their order, and the errors among them that did not come from AISBF. */
@@ -83,9 +101,11 @@ function trafficThroughBalancer(view: RunView): BalancerTraffic {
   return { all, errors };
 }
 
+/** Says how many responses were errors, and quotes their messages. */
 const errorShareFact = ({ all }: BalancerTraffic, errors: readonly Responded[]): string =>
   `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${inTheirWords(errors)}`;
 
+/** Returns a claim against the balancer if the errors made a test case fail, and otherwise no claim. */
 const claimIfAnyFailed = (
   view: RunView,
   errors: readonly Responded[],
@@ -108,18 +128,18 @@ function rateLimited({ all, errors }: BalancerTraffic): readonly Responded[] {
   return [...explicit, ...other];
 }
 
-/** Returns how many requests in a row trigger a limit that let the `first` requests through. */
-const requestsToTriggerLimit = (first: number): number => Math.min(100, 2 * first + 10);
+/** Returns enough requests to trigger a rate limit again: twice as many as it accepted in this run, and 10 more. */
+const requestsToTriggerLimit = (acceptedCount: number): number => Math.min(MAX_SUGGESTED_REQUESTS, 2 * acceptedCount + 10);
 
 function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readonly Responded[]): readonly Claim[] {
   const [firstError] = errors;
   if (firstError === undefined) return [];
-  const first = traffic.all.findIndex((exchange) => errors.includes(exchange));
+  const acceptedCount = traffic.all.findIndex((exchange) => errors.includes(exchange));
   const statuses = unique(errors.map(({ http }) => http.status)).join(', ');
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-rate-limits', values: { status: statuses } },
     facts: [errorShareFact(traffic, errors), 'no node rejected a request this way when it was probed directly'],
-    next: probeBalancer(view, requestsToTriggerLimit(first)),
+    next: probeBalancer(view, requestsToTriggerLimit(acceptedCount)),
   });
 }
 
@@ -133,12 +153,13 @@ function abortedChats(view: RunView, errors: readonly Responded[]): readonly Abo
   return casesFailedBy(view, errors).flatMap((testCase) => {
     const exchange = testCase.cell.route === undefined ? undefined : decisiveExchange(view, testCase);
     if (exchange === undefined) return [];
-    const direct = sameChatOnEachNode(view, testCase).flatMap((twin) => (passed(twin) ? (decisiveExchange(view, twin)?.tookMs ?? []) : []));
-    return direct.length === 0 ? [] : [{ exchange, directMs: Math.max(...direct) }];
+    const completedDirectly = sameChatOnEachNode(view, testCase).filter(passed);
+    const directTimesMs = completedDirectly.flatMap((chat) => decisiveExchange(view, chat)?.tookMs ?? []);
+    return directTimesMs.length === 0 ? [] : [{ exchange, directMs: Math.max(...directTimesMs) }];
   });
 }
 
-const range = (values: readonly number[]): string => {
+const formatRangeMs = (values: readonly number[]): string => {
   const [least, most] = [Math.min(...values), Math.max(...values)];
   return least === most ? `${least} ms` : `${least} to ${most} ms`;
 };
@@ -148,22 +169,27 @@ const range = (values: readonly number[]): string => {
  * status counts only if several chats were aborted after about the same time, and no slower request succeeded.
  */
 function timedOutChats(view: RunView, { all, errors }: BalancerTraffic): readonly AbortedChat[] {
-  const late = abortedChats(view, errors).filter(
-    ({ exchange, directMs }) => !saysNoUpstream(exchange) && exchange.tookMs >= MIN_LIMIT_MS && directMs >= 0.8 * exchange.tookMs,
-  );
+  const late = abortedChats(view, errors).filter(({ exchange, directMs }) => {
+    // An error which says that no node is available is no time-out.
+    if (saysNoUpstream(exchange)) return false;
+    return exchange.tookMs >= MIN_LIMIT_MS && directMs >= SIMILAR_DURATION_RATIO * exchange.tookMs;
+  });
   const explicit = late.filter(({ exchange }) => TIMEOUT_STATUSES.includes(exchange.http.status));
   if (explicit.length > 0 || late.length < 2) return explicit;
   const times = late.map(({ exchange }) => exchange.tookMs);
   const [least, most] = [Math.min(...times), Math.max(...times)];
   const longest = Math.max(0, ...all.filter((one) => !errors.includes(one)).map(({ tookMs }) => tookMs));
-  return most <= 1.3 * least && longest <= least && late.every(({ directMs }) => directMs >= least) ? late : [];
+  const haveSimilarTimes = most <= MAX_ABORT_TIME_RATIO * least;
+  const noSlowerRequestSucceeded = longest <= least;
+  const nodesNeedLonger = late.every(({ directMs }) => directMs >= least);
+  return haveSimilarTimes && noSlowerRequestSucceeded && nodesNeedLonger ? late : [];
 }
 
 /** Returns the errors with the same status and a similar delay as the timed-out chats. One time limit causes all of them. */
 function errorsOfSameTimeout(errors: readonly Responded[], late: readonly AbortedChat[]): readonly Responded[] {
   const limitMs = Math.min(...late.map(({ exchange }) => exchange.tookMs));
   const statuses = new Set(late.map(({ exchange }) => exchange.http.status));
-  return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= 0.8 * limitMs);
+  return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= SIMILAR_DURATION_RATIO * limitMs);
 }
 
 function timeoutClaims(
@@ -179,7 +205,7 @@ function timeoutClaims(
     finding: { id: 'balancer-times-out' },
     facts: [
       errorShareFact(traffic, errors),
-      `these errors came after ${range(gaveUpMs)}; nodes complete the same chats after ${range(late.map(({ directMs }) => directMs))}`,
+      `these errors came after ${formatRangeMs(gaveUpMs)}; nodes complete the same chats after ${formatRangeMs(late.map(({ directMs }) => directMs))}`,
     ],
     next: probeChat(view, first.exchange.request),
   });
@@ -188,14 +214,15 @@ function timeoutClaims(
 /** Returns the node whose requests got all the errors, unless chance explains that. The link to that node is then the suspect. */
 function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly Responded[]): string | undefined {
   const [node, ...others] = unique(errors.map(({ http }) => http.servedBy?.node));
-  const share = all.filter(({ http }) => http.servedBy?.node === node).length / all.length;
-  return others.length === 0 && share ** errors.length < 0.05 ? node : undefined;
+  const nodeTrafficShare = all.filter(({ http }) => http.servedBy?.node === node).length / all.length;
+  const probabilityByChance = nodeTrafficShare ** errors.length;
+  return others.length === 0 && probabilityByChance < SIGNIFICANCE_LEVEL ? node : undefined;
 }
 
-/** Returns a command that reproduces such an error. It repeats a rejected request, because a filter may let the public root through. */
-function reproduceCommand(view: RunView, first: HttpRequest, reads: readonly HttpRequest[], times: number): string {
+/** Returns a command that reproduces the errors. It repeats a request that really failed, because a filter may block only some paths. */
+function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: readonly HttpRequest[], times: number): string {
   const read = reads.find(({ path }) => path === view.ctx.contract.endpoints.root.path) ?? reads[0];
-  if (read === undefined) return probeChat(view, first);
+  if (read === undefined) return probeChat(view, failedRequest);
   return readOften(view, read, times);
 }
 
@@ -205,19 +232,22 @@ function variantOfServerErrors(errors: readonly Responded[], pauseMs: number | u
   return node === undefined ? undefined : 'one-upstream';
 }
 
+/** Returns the claim for the errors that come from neither a rate limit nor a time-out. */
 function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: readonly Responded[]): readonly Claim[] {
   const [first] = errors;
   if (first === undefined) return [];
   const isPartial = traffic.all.some(({ reading }) => !reading.isFromGateway);
   const isRejection = errors.every(({ http }) => http.status < 500);
   const reads = errors.filter(({ request }) => request.method === 'GET').map(({ request }) => request);
-  const share = errors.length / traffic.all.length;
+  const errorRate = errors.length / traffic.all.length;
   const node = nodeWithAllErrors(traffic, errors);
-  const shown = patternOfErrors(
+  const errorPattern = patternOfErrors(
     traffic.all.filter(({ http }) => node === undefined || http.servedBy?.node === node),
     errors,
   );
-  const pauseMs = shown?.pattern === 'after-idling' && !isRejection ? shown.limit : undefined;
+  // If errors occur only after the connection was idle, this is the length of that pause.
+  const pauseMs = errorPattern?.pattern === 'after-idling' && !isRejection ? errorPattern.limit : undefined;
+  // The scope says which kinds of request get the errors, such as streams only.
   const scope = scopeOfErrors(errors, traffic.all);
   return claimIfAnyFailed(view, errors, {
     finding: isPartial
@@ -230,14 +260,15 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
     facts: [
       errorShareFact(traffic, errors),
+      // Mentions it if the errors all came after a similar delay.
       ...evenWaitFacts(errors),
       ...scopeFacts(scope),
       ...(node ? [`all of them on requests that it sent to ${node}`] : []),
       NODES_RESPOND_FACT,
     ],
     next: pauseMs
-      ? probeBalancer(view, 4 * nodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
-      : reproduceCommand(view, first.request, reads, Math.min(100, Math.ceil(4 / share))),
+      ? probeBalancer(view, PAUSED_REQUESTS_PER_NODE * nodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
+      : reproduceCommand(view, first.request, reads, Math.min(MAX_SUGGESTED_REQUESTS, Math.ceil(WANTED_ERROR_COUNT / errorRate))),
   });
 }
 

@@ -15,19 +15,25 @@ import { faultyNode } from '../match-queries.js';
 import { runMysql } from '../next-commands.js';
 
 // Defines the findings for MySQL tables that are unusable, lose rows or have the wrong schema.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
 
-/** Returns a command that reads the newest usage row before and after a chat. */
+/** Matches the shell comment at the end of a suggested command. */
+const TRAILING_COMMENT = /; # .*$/;
+
+/** Returns a command that reads the newest usage row before and after a chat. It repeats a chat of a user that succeeded in this run. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
-  const node = listed(failures, 'faultyNode') ?? nodesOf(view)[0] ?? '';
-  const chat = exchangesWith(view, node).find(
-    ({ request, http }) =>
-      request.chat !== undefined && http.status === 200 && request.bearer.kind === 'identity' && isUser(view, request.bearer.id),
-  );
+  const blamedNode = listed(failures, 'faultyNode');
+  const node = blamedNode ?? nodesOf(view)[0] ?? '';
+  const chat = exchangesWith(view, node).find(({ request, http }) => {
+    const isCompletedChat = request.chat !== undefined && http.status === 200;
+    return isCompletedChat && request.bearer.kind === 'identity' && isUser(view, request.bearer.id);
+  });
   const [table] = distinctValues(failures, 'tables');
   if (chat === undefined || table === undefined) return undefined;
   const newestRow = `mysql -e ${shellQuote(`SELECT * FROM ${table} ORDER BY id DESC LIMIT 1`)}`;
-  return `${newestRow}; ${probeChat(view, chat.request).replace(/; # .*$/, '')}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
+  const sendChat = probeChat(view, chat.request).replace(TRAILING_COMMENT, '');
+  return `${newestRow}; ${sendChat}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
 }
 
 export const databaseTableUnusable = {
@@ -108,12 +114,15 @@ export const schemaBehind = {
   detect: {
     component: 'mysql',
     codes: ['schema-incomplete', 'query-failed'],
-    where: (testCase) =>
-      (failedWith(testCase, 'schema-incomplete') && !hasNode(testCase)) || (isFailedStatement(testCase) && isMissingInSchema(testCase)),
+    where(testCase) {
+      const isFoundInDatabase = failedWith(testCase, 'schema-incomplete') && !hasNode(testCase);
+      return isFoundInDatabase || (isFailedStatement(testCase) && isMissingInSchema(testCase));
+    },
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
       ...usersWithoutMysql(view),
     ],
+    // A `fact` template is undefined if one of its values is, so the text after `??` is the fallback.
     facts: ({ failures }) => [fact`missing: ${listed(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed'],
   },
   values: { nodes: ({ view }) => nodesOf(view).join(', ') },
@@ -131,6 +140,7 @@ export const schemaVisibleTwice = {
     component: 'mysql',
     codes: ['schema-visible-twice'],
     suspects: () => [nodesAccountSuspect],
+    // A node that has restarted since then has lost MySQL. The failures that follow from that loss belong to this finding.
     explains({ view, cases }) {
       const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
       if (onOtherDatabase.length === 0) return [];

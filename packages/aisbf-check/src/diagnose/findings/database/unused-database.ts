@@ -5,25 +5,36 @@ import { everyUserUnknown, isEffectOfOtherDatabase, refusedUser } from '../../fa
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
-/** Helpers for the finding definitions about nodes that do not use the declared database. */
+// Helpers for the finding definitions about nodes that do not use the declared database. `view.cells` holds all test cases of the run.
 
+/** True if the node does not see a row or token of the shared database, or does not write its usage rows there. */
 export const missesSharedRow = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written');
 
 /** True if the test case was run on a node whose responses can show which database it uses. */
-export const canShowDatabase = (testCase: JudgedCase, view: RunView): boolean =>
-  isOnTokenCheckingNode(view, testCase) && testCase.verdict.status !== 'not-evaluated' && testCase.verdict.status !== 'not-applicable';
+export function canShowDatabase(testCase: JudgedCase, view: RunView): boolean {
+  const { status } = testCase.verdict;
+  const wasRun = status !== 'not-evaluated' && status !== 'not-applicable';
+  return isOnTokenCheckingNode(view, testCase) && wasRun;
+}
 
-/** The test cases that log in with the account of the nodes, and list the schemas that it sees. */
-export const nodesAccountProbes = (view: RunView): readonly JudgedCase[] => view.cells.filter(({ cell }) => cell.part === 'visible');
+/** The name of the step (`part`) of the shared-database check that logs in with the nodes' MySQL account and lists the visible schemas. */
+const VISIBLE_SCHEMAS_PART = 'visible';
+
+/** Returns the test cases that log in to MySQL with the account of the nodes. */
+export const nodesAccountProbes = (view: RunView): readonly JudgedCase[] =>
+  view.cells.filter(({ cell }) => cell.part === VISIBLE_SCHEMAS_PART);
 
 export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountProbes(view).some((probe) => isAccessError(probe));
 
+/** Detects that no node uses the declared database. */
 export const unusedByEveryNode: Detection = {
   component: 'node',
+  // Selects missing rows, and the test cases in which a node rejects every user as unknown.
   where: (testCase, view) => missesSharedRow(testCase) || everyUserUnknown(view).has(testCase),
   onNodes: 'all',
   comparable: canShowDatabase,
+  // Lists the effects, which get no finding of their own. If nodes reject users, the requests through the balancer fail too.
   explains({ view }) {
     const rejectsUsers = view.cells.some((testCase) => refusedUser(view, testCase));
     return view.cells.filter(

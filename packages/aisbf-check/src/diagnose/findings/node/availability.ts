@@ -14,7 +14,9 @@ import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, serv
 import { someFailureHas } from '../match-queries.js';
 
 // Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `view.cells` holds all test cases of the run. `count`, `flag`, `dataIs` and `listed` read a named field from the data of a test result.
 
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
@@ -27,17 +29,25 @@ const OUTAGE_CAUSES: Wording['likely'] = [
   },
 ];
 
+/** Returns the test cases that found periods in which a node was down. The result is cached for each run. */
 const outagesIn = oncePer((view: RunView) => view.cells.filter((testCase) => dataIs(testCase, 'pattern', 'outages')));
 
-const goDownInTurn = (view: RunView): boolean => areStaggered(outagesIn(view).flatMap((testCase) => endsOf(view, testCase)[0] ?? []));
+/** True if the nodes went down at different times. */
+function goDownInTurn(view: RunView): boolean {
+  // An outage counts as beginning when the first request of its test case ended.
+  const outageStartsMs = outagesIn(view).map((testCase) => endsOf(view, testCase)[0]);
+  return areStaggered(outageStartsMs.filter((startMs) => startMs !== undefined));
+}
 
+/** True if there are at least 2 nodes, and all of them went down together. */
 const isCommonOutage = (view: RunView): boolean => outagesIn(view).length >= Math.max(2, nodesOf(view).length) && !goDownInTurn(view);
 
-/** True if each node went down once, one after the other, and all but the last one are back. */
-const isRollingUpdate = ({ view, failures }: Match): boolean =>
-  failures.every((testCase) => count(testCase, 'outages') === 1) &&
-  failures.filter((testCase) => !flag(testCase, 'isBack')).length <= 1 &&
-  goDownInTurn(view);
+/** True if each node went down once, one after the other, and at most 1 node is still down. */
+function isRollingUpdate({ view, failures }: Match): boolean {
+  const hasOneOutageEach = failures.every((testCase) => count(testCase, 'outages') === 1);
+  const stillDown = failures.filter((testCase) => !flag(testCase, 'isBack'));
+  return hasOneOutageEach && stillDown.length <= 1 && goDownInTurn(view);
+}
 
 const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => count(testCase, 'outages') <= 1);
 
@@ -45,9 +55,11 @@ function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
     ...[...cases, ...servedByNodes(match)].filter(failsWith('no-answer')),
+    // The code `garbage` means a malformed response.
     ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servedNode(testCase))),
     ...effectsOfLostRequests(match),
     ...(isOnEveryNode ? view.cells.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
+    // During a rolling update, the nodes are expected to run different versions.
     ...(isRollingUpdate(match) ? casesOf(view, 'same-version').filter(failed) : []),
   ];
 }
@@ -175,12 +187,19 @@ export const nodeDropsConnections = {
     },
     hangs: {
       when: ({ view, failures }) =>
-        failures.every((testCase) => timedOut(testCase) && ![undefined, 'stopped'].includes(nodePatternOf(view, testCase))),
+        failures.every((testCase) => {
+          if (!timedOut(testCase)) return false;
+          const failurePattern = nodePatternOf(view, testCase);
+          return failurePattern !== undefined && failurePattern !== 'stopped';
+        }),
       title: 'Some requests to {suspect} hang',
       firstCheck: 'Read the log of {suspect} at one of these requests: what does it wait for?',
     },
   },
 } as const satisfies FindingDefinition;
+
+/** The suggested command sends this many times the number of concurrent requests at which the node begins to refuse. */
+const OVERLOAD_FACTOR = 4;
 
 export const nodeRefusesWhenBusy = {
   id: 'node-refuses-when-busy',
@@ -200,7 +219,10 @@ export const nodeRefusesWhenBusy = {
       ...match.cases.filter(failsWith('gateway-error')),
       ...effectsOfLostRequests(match),
     ],
-    next: ({ view, failures, nodes: [node = ''] }) => probeAtOnce(view, node, 4 * ((highest(failures, 'limit') ?? 0) + 1)),
+    next({ view, failures, nodes: [node = ''] }) {
+      const concurrencyLimit = highest(failures, 'limit') ?? 0;
+      return probeAtOnce(view, node, OVERLOAD_FACTOR * (concurrencyLimit + 1));
+    },
     comparedWith: 'same-checks',
   },
   values: { limit: ({ failures }) => lowest(failures, 'limit') },

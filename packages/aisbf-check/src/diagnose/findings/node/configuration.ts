@@ -10,7 +10,9 @@ import { areAllFailures } from '../match-queries.js';
 import { requestHealth } from '../next-commands.js';
 
 // Defines the findings for nodes with a different configuration, release or clock.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// A finding without `detect` is detected by code elsewhere. A neighbour is another environment that the cluster file declares, such as staging.
 
 const NO_MAJORITY_CHECK =
   'Compare the configuration files of these nodes, or declare the right value (`consistency:` with `expect: equal`).';
@@ -18,18 +20,22 @@ const NO_MAJORITY_CHECK =
 const COPY_CONFIGURATION_CHECK =
   'The dashboard saves global providers, rotations and autoselects only on the node that serves it. Compare providers.json, rotations.json and autoselect.json of {suspects} with those of {owners}, add what is missing, and restart.';
 
-function skewOf(testCase: JudgedCase): string {
+/** Describes a clock skew, such as `5 s behind`. The check measures a lower and an upper bound, and this uses their midpoint. */
+function describeSkew(testCase: JudgedCase): string {
   const skewMs = map(testCase, 'skewMs');
-  const seconds = Math.round((numberIn(skewMs, 'low') + numberIn(skewMs, 'high')) / 2000);
+  const midpointMs = (numberIn(skewMs, 'low') + numberIn(skewMs, 'high')) / 2;
+  const seconds = Math.round(midpointMs / 1000);
   return `${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'}`;
 }
 
 const skewFacts = ({ failures }: Match) =>
-  failures.map(
-    (testCase) =>
-      fact`by the Date of its responses ${testCase.cell.node ?? testCase.cell.part} is ${skewOf(testCase)} ${listed(testCase, 'against')}`,
-  );
+  failures.map((testCase) => {
+    // If the clock is that of a store, `part` holds `mysql` or `redis`.
+    const { node, part: store } = testCase.cell;
+    return fact`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${listed(testCase, 'against')}`;
+  });
 
+/** Returns the test cases that fail because a node belongs to another environment. */
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
   ...failuresOfNodes(match),
   ...balancedChats(match, failed),
@@ -137,8 +143,11 @@ export const nodeOfAnotherEnvironment = {
     where: (testCase, view) => isUnknownToken(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase),
     when(match) {
       const probes = match.cases.filter(isTokenProbe);
-      const [users, others] = partition(probes, (probe) => isUserCase(match.view, probe));
-      return users.length > 0 && others.length > 0 && areAllFailures(match, probes) && !match.cases.some(failsWith('of-neighbour'));
+      const [userProbes, globalTokenProbes] = partition(probes, (probe) => isUserCase(match.view, probe));
+      const hasBothTokenKinds = userProbes.length > 0 && globalTokenProbes.length > 0;
+      // A node that accepts a neighbour's token is handled by the variant `declared-neighbour`.
+      const acceptsNeighbourToken = match.cases.some(failsWith('of-neighbour'));
+      return hasBothTokenKinds && areAllFailures(match, probes) && !acceptsNeighbourToken;
     },
     explains: effectsOfForeignNode,
     facts: (match) => [rejectedIdentitiesFact(match), unprobedNeighboursFact(match)],
@@ -170,12 +179,13 @@ export const clockSkew = {
   detect: {
     component: 'node-or-store',
     codes: ['clock-skewed'],
+    // `tie` means that no majority of the clocks shows which one is wrong. The variant `tie` handles that case.
     where: (testCase) => !flag(testCase, 'tie'),
     combine: false,
     facts: skewFacts,
     next: requestHealth,
   },
-  values: { skew: fromFailures(skewOf) },
+  values: { skew: fromFailures(describeSkew) },
   variants: {
     redis: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'redis'), layer: 'cache' },
     mysql: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'mysql'), layer: 'database' },

@@ -17,24 +17,34 @@ import { areAllFailures } from '../match-queries.js';
 import { requestHealth } from '../next-commands.js';
 
 // Defines the findings for nodes, or proxies in front of them, that return errors or wrong responses.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `testCase.cell` says what was tested (check, node, route). `errorsInTheirWords` quotes the error messages of the failed responses.
 
+/** True for the main test case of the health check. The additional test cases of that check have a name in `part`. */
 const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'node-health') && testCase.cell.part === undefined;
 
-/** True if something in front of the node made the response, while the node itself responds to other requests. */
-const isProxyError = (view: RunView, testCase: JudgedCase): boolean =>
-  areMadeByGateway([testCase]) && exchangesWith(view, testCase.cell.node ?? '').some(({ reading }) => !reading.isFromGateway);
-
-/** Errors of a proxy do not count, because they say nothing about the node behind it. */
-const completesNothing = (view: RunView, node = ''): boolean =>
-  failingNodes(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(failed));
-
-/** Up to 1 pass for 10 failures can happen without any correct response of the node. */
-function isPartlyWorking({ cases }: Match): boolean {
-  const responses = cases.filter(concernsResponses);
-  return 10 * responses.filter(passed).length > responses.filter(failed).length;
+/** True if a gateway (a proxy in front of the node) made the response, while the node itself responds to other requests. */
+function isProxyError(view: RunView, testCase: JudgedCase): boolean {
+  if (!areMadeByGateway([testCase])) return false;
+  const exchanges = exchangesWith(view, testCase.cell.node ?? '');
+  return exchanges.some(({ reading: response }) => !response.isFromGateway);
 }
 
+/** True if the node fails every chat. Errors of a proxy do not count, because they say nothing about the node behind it. */
+const failsEveryChat = (view: RunView, node = ''): boolean =>
+  failingNodes(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(failed));
+
+/** A node that never responds correctly can still pass up to 1 test case for this many failures. */
+const FAILURES_PER_ACCIDENTAL_PASS = 10;
+
+/** True if the node passes more test cases than it could by accident. */
+function isPartlyWorking({ cases }: Match): boolean {
+  const responses = cases.filter(concernsResponses);
+  return FAILURES_PER_ACCIDENTAL_PASS * responses.filter(passed).length > responses.filter(failed).length;
+}
+
+/** Returns the paths of the failed requests, without their query strings. */
 const requestPaths = ({ view, failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => decisiveExchange(view, testCase)?.request.path.replace(/\?.*/, ''));
 
@@ -51,10 +61,11 @@ export const nodeUnhealthy = {
     codes: ['garbage', 'unexpected-status', 'internal-error', 'gateway-error', 'unexpected-content', 'too-slow'],
     where: isHealthProbe,
     when: ({ view, failures }) =>
-      failures.some(
-        (testCase) =>
-          (passesOnSomeNode(view, testCase) || hasOneNode(view)) && !isOnOpenNode(view, testCase) && !isProxyError(view, testCase),
-      ),
+      failures.some((testCase) => {
+        const isSpecificToNode = passesOnSomeNode(view, testCase) || hasOneNode(view);
+        // An open node is one that accepts callers without a valid token.
+        return isSpecificToNode && !isOnOpenNode(view, testCase) && !isProxyError(view, testCase);
+      }),
     explains: (match) => [...failuresOfNodes(match), ...chatsFailingWithNodes(match), ...balancedReads(match), ...cacheReads(match)],
     facts({ view, cases }) {
       const failing = cases.filter(failed);
@@ -87,7 +98,7 @@ export const nodeCompletionsFail = {
   firstCheck: 'Read the log of {suspect} at one failing completion: the same routes and providers work on other nodes.',
   detect: {
     component: 'node',
-    where: (testCase, view) => failed(testCase) && isChat(testCase) && completesNothing(view, testCase.cell.node),
+    where: (testCase, view) => failed(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
     explains: (match) => [
       ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
       ...cooldownsStarted(match),
@@ -107,10 +118,12 @@ export const nodeCompletionsFail = {
   variants: {
     'one-provider': {
       when: ({ failures }) => distinctValues(failures, providerOf).length === 1,
+      // With only one provider, the run cannot distinguish a broken node from a broken link between that node and the provider.
       attribution: 'aliased',
       rivals: ({ failures, suspects }) => [[...suspects, ...distinctValues(failures, providerOf).map(providerSuspect)]],
     },
   },
+  // The kind of error that the chats got may replace `firstCheck` with a more specific one.
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
@@ -126,11 +139,14 @@ export const nodeListingFails = {
   detect: {
     component: 'node',
     codes: ['unexpected-status', 'garbage'],
+    // `basis.author` is the component that produced the failing response.
     where: (testCase) => isOfCheck(testCase, 'node-models', 'same-inventory') && testCase.basis?.author === 'node',
-    when: (match) =>
-      match.failures.some((testCase) => failsRepeatedly(match.view, testCase)) &&
-      match.cases.filter(isHealthProbe).some(passed) &&
-      areAllFailures(match, match.cases.filter(failed)),
+    when(match) {
+      const isRepeatable = match.failures.some((testCase) => failsRepeatedly(match.view, testCase));
+      const isHealthy = match.cases.filter(isHealthProbe).some(passed);
+      const onlyListingsFail = areAllFailures(match, match.cases.filter(failed));
+      return isRepeatable && isHealthy && onlyListingsFail;
+    },
     explains: (match) => [...blockedCases(match), ...withoutPeers(match.view)],
     facts(match) {
       const paths = requestPaths(match);
@@ -157,15 +173,18 @@ export const nodeMisdeliversResponses = {
   },
   detect: {
     component: 'node',
+    // One of several concurrent requests got the response that belongs to another one.
     codes: ['anothers-answer'],
     where: ({ cell }) => cell.part === 'concurrent',
     // Such a node may write the response to another request into the shared cache, and may return one from there.
     explains: (match) => [...cacheReads(match), ...match.cases.filter(isCacheRead).filter(failed)],
     facts: ({ failures }) =>
-      failures.map(
-        (testCase) =>
-          fact`a request of ${text(testCase, 'identity')} to ${testCase.cell.node} got the response to a request that ${text(testCase, 'whose')} sent to ${text(testCase, 'asked')} at the same time`,
-      ),
+      failures.map((testCase) => {
+        const recipient = text(testCase, 'identity');
+        const rightfulRecipient = text(testCase, 'whose');
+        const otherTarget = text(testCase, 'asked');
+        return fact`a request of ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
+      }),
   },
 } as const satisfies FindingDefinition;
 

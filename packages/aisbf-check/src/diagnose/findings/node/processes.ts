@@ -18,17 +18,24 @@ import { someFailureHas } from '../match-queries.js';
 import { runDoctor } from '../next-commands.js';
 
 // Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `count`, `dataIs`, `hasData` and `listed` read a named field from the data of a test result. `view.cells` holds all test cases of the run.
 
-const processFacts = ({ failures }: Match): readonly string[] => atMost(5, reasonsOf(failures));
+const MAX_PROCESS_FACTS = 5;
 
+const processFacts = ({ failures }: Match): readonly string[] => atMost(MAX_PROCESS_FACTS, reasonsOf(failures));
+
+/** True if some identical requests get server errors. The field `differsIn` says how the workers of a node differ. */
 const differsInErrors = (testCase: JudgedCase): boolean => dataIs(testCase, 'differsIn', 'errors');
 
-/** Errors that follow the time, the load or MySQL do not depend on which worker takes the request. */
+/** True if the errors depend on the time, the load or a store, and so not on which worker takes the request. */
 function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
   const patterns: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
   if (patterns.includes(nodePatternOf(view, testCase))) return true;
-  return sourcesIn(seriesIn(view)).some(({ site: [near, far] }) => near.id === testCase.cell.node && far?.kind === 'store');
+  // A source is a component or link at which requests fail. The `site` of a link lists its 2 ends.
+  const failureSources = sourcesIn(seriesIn(view));
+  return failureSources.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
 }
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
@@ -45,6 +52,7 @@ const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
 ];
 
+/** Returns the test cases that fail because the workers of a node behave differently. */
 function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   const { cases } = match;
   const comparisons = cases.filter((testCase) => isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency', 'node-models'));
@@ -56,11 +64,13 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   ];
 }
 
+/** Returns a builder of facts such as "3 of 20 responses <description>". */
 const shareOfResponses =
-  (predicate: string) =>
+  (description: string) =>
   ({ failures }: Match) =>
-    failures.map((testCase) => fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} responses ${predicate}`);
+    failures.map((testCase) => fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} responses ${description}`);
 
+/** True if the nodes only look like one process, and no test has shown that they share state. */
 const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataIs(testCase, 'proven', false));
 
 export const nodeHasSeveralProcesses = {
@@ -79,9 +89,11 @@ export const nodeHasSeveralProcesses = {
   detect: {
     component: 'node',
     codes: ['several-processes'],
+    // The variants handle a node with a declared number of `workers`, and an address that `leadsTo` other nodes.
     where: (testCase) => !hasData(testCase, 'workers') && !hasData(testCase, 'leadsTo'),
     facts: (match) => [
       ...processFacts(match),
+      // Each process lists HTTP methods in its own random order, so the order identifies the process.
       'new connections get different orders of methods, and each process draws one when it starts',
     ],
   },
@@ -144,6 +156,7 @@ export const nodeWorkersDiffer = {
       when: ({ view, failures, nodes }) =>
         failures.every((testCase) => dataIs(testCase, 'differsIn', 'database')) && nodes.every((node) => rejectsUsersByPath(view, node)),
       suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [everything] : suspects),
+      // Suggest the request that failed, instead of the loop above.
       next: () => undefined,
       title: {
         one: '{suspect} rejects user tokens on some paths only',
@@ -174,6 +187,7 @@ export const nodeWorkersDiffer = {
       when: someFailureHas('differsIn', 'errors'),
       facts: (match) => [
         ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
+        // Quotes the error messages.
         ...errorsInTheirWords(match.view, match.cases.filter(failed)),
       ],
       firstCheck: 'Read the log of {suspects} at one of these errors.',
@@ -208,7 +222,7 @@ export const nodesAreOneProcess = {
     codes: ['one-process'],
     splitBy: (testCase) => texts(testCase, 'nodes'),
     combine: true,
-    // No other node remains to compare with, and a balancer that names one of these nodes never names the others.
+    // This has 2 effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
       ...view.cells.filter((testCase) => dataIs(testCase, 'because', 'one-process')),
       ...reachCases(view).filter((testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.cell.node ?? '')),

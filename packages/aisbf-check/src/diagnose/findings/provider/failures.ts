@@ -2,7 +2,10 @@ import type { FindingDefinition } from '../definition.js';
 import { callsToProvider, ENDPOINT_CHECK } from './wording.js';
 
 // Defines the findings for model providers that fail always or intermittently, or return malformed responses.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// `likely` lists possible causes. With `followsQuotedError`, the kind of error in the responses may select a more specific first step.
+// A rotation is an AISBF route that spreads chats over several providers, its members.
 
 const LINK_CHECK =
   'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
@@ -13,6 +16,7 @@ const CAUSES_OF_FAILED_CALLS = [
   { cause: 'Its endpoint or type is configured wrongly', check: "compare them with the provider's documentation" },
 ] as const;
 
+/** The variant for failures whose error can be named in the title. */
 const WITH_ERROR = { title: callsToProvider('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
 
 export const providerDown = {
@@ -47,6 +51,7 @@ export const providerDown = {
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
+/** A provider fails, but other members of its rotations take over. */
 export const providerDownCovered = {
   id: 'provider-down-covered',
   title: callsToProvider('fail; rotations have a healthy member'),
@@ -78,6 +83,7 @@ export const providerIntermittent = {
   fix: 'route-policy',
   likely: CAUSES_OF_SOME_FAILED_CALLS,
   firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
+  // This finding is preferred to these others if they explain the same failures.
   outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },

@@ -1,7 +1,9 @@
 import type { FindingDefinition } from '../definition.js';
 
 // Defines the findings for model providers that exceed a latency or cost limit.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// `likely` lists possible causes. A rotation is an AISBF route that spreads chats over several providers, its members.
 
 export const providerSlow = {
   id: 'provider-slow',

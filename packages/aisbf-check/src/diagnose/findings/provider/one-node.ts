@@ -1,7 +1,9 @@
 import type { FindingDefinition } from '../definition.js';
 
 // Defines the findings for model providers that fail, or are disabled, on one node only.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// `likely` lists possible causes, each with a way to confirm it.
 
 export const nodeCannotReachProvider = {
   id: 'node-cannot-reach-provider',
@@ -23,6 +25,7 @@ export const nodeCannotReachProvider = {
         "Time the same request to the endpoint of {provider} with curl, from {node}'s machine and from another node's. If only {node} is slow, compare their DNS, proxies and routes.",
     },
   },
+  // The kind of error that the calls got may replace `firstCheck` with a more specific one.
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 

@@ -2,7 +2,9 @@ import type { FindingDefinition } from '../definition.js';
 import { callsToProvider } from './wording.js';
 
 // Defines the findings for model providers that reject calls, or that the nodes refuse to call.
-// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
+// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// `likely` lists possible causes. A rotation is an AISBF route that spreads chats over several providers, its members.
 
 export const providerRateLimits = {
   id: 'provider-rate-limits',
@@ -24,6 +26,7 @@ export const providerRateLimits = {
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
 } as const satisfies FindingDefinition;
 
+/** The default texts are for a used-up quota. The variants cover the other reasons for a rejection. */
 export const providerRejectsCalls = {
   id: 'provider-rejects-calls',
   title: { one: 'The quota or credit at provider {suspect} is used up', several: 'The quota or credit at {suspects} is used up' },
@@ -92,6 +95,7 @@ export const providerUnavailable = {
   fix: 'route-policy',
   firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
   variants: {
+    // An operator has disabled the provider manually.
     hand: {
       title: 'Provider {suspect} is switched off by hand on every node',
       firstCheck: 'Switch {suspect} on again in the dashboard, or take it out of the routes and rotations that name it.',

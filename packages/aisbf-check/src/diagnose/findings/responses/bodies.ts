@@ -8,7 +8,9 @@ import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
 
 // Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `variants` override fields in special cases. `firstValue`, `listed` and `text` read a named field from the data of the test results.
 
 const NODE_LIMIT_CHECK =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
@@ -18,26 +20,34 @@ const sizeFacts = ({ failures }: Match) => [
   fact`one of ${firstValue(failures, 'accepted')} bytes is accepted; ${listed(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
 ];
 
+/** Returns a predicate that is true if the response behind the first failure has this HTTP status. */
 const isRefusedWith =
   (status: number) =>
-  ({ failures: [first] }: Match): boolean =>
-    first?.basis?.status === status;
+  ({ failures: [firstFailure] }: Match): boolean =>
+    firstFailure?.basis?.status === status;
 
 const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOf(view, 'request-size');
 
-const endlessResponses = ({ view }: Match): readonly JudgedCase[] => view.cells.filter(failsWith('too-long'));
+const endlessResponses = ({ view: { cells: allTestCases } }: Match): readonly JudgedCase[] => allTestCases.filter(failsWith('too-long'));
 
+const MAX_QUOTED_MESSAGES = 3;
+
+/** The evidence and the next command for responses that never end, from a node or from the balancer. */
 const endlessEvidence: Explanation = {
-  facts: ({ failures }) =>
-    atMost(
-      3,
-      failures.map((testCase) => text(testCase, 'message')),
-    ),
+  facts({ failures }) {
+    const messages = failures.map((testCase) => text(testCase, 'message'));
+    return atMost(MAX_QUOTED_MESSAGES, messages);
+  },
   next({ view, failures }) {
-    const requests = failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.question ?? []);
-    // Only a read is suggested, because a chat costs money.
-    const read = requests.find((request) => request.kind === 'http' && request.method === 'GET');
-    return read?.kind === 'http' ? probeLength(view, read) : undefined;
+    const { seen: observationsByKey } = view;
+    const requests = failures.flatMap(({ verdict }) => {
+      const [firstRequestKey = ''] = verdict.evidence;
+      const { question: request } = observationsByKey.get(firstRequestKey) ?? {};
+      return request ?? [];
+    });
+    // Only a GET request is suggested, because a chat costs money.
+    const getRequest = requests.find((request) => request.kind === 'http' && request.method === 'GET');
+    return getRequest?.kind === 'http' ? probeLength(view, getRequest) : undefined;
   },
   comparedWith: 'same-checks',
 };
@@ -75,7 +85,7 @@ export const requestSizeLimited = {
         component: 'node',
         codes: ['size-refused'],
         onNodes: 'some',
-        // The balancer chooses such a node for some requests only.
+        // The balancer sends only some requests to such a node, so its size tests may end without a clear refusal.
         explains: (match) => allSizeCases(match).filter((testCase) => !hasNode(testCase) && !hasCode(testCase, 'size-refused')),
         facts: sizeFacts,
         comparedWith: 'same-checks',
@@ -87,6 +97,7 @@ export const requestSizeLimited = {
       firstCheck: NODE_LIMIT_CHECK,
       detect: { component: 'node', codes: ['size-refused'], onNodes: 'all', explains: allSizeCases, facts: sizeFacts },
     },
+    // The next 2 variants replace only the first check, whichever `detect` matched.
     'no-buffer': {
       refinesWhen: isRefusedWith(500),
       firstCheck:
@@ -125,6 +136,7 @@ export const responsesCorrupted = {
       detect: {
         component: 'node',
         codes: ['truncated'],
+        // The code `garbage` means a malformed response.
         explains: (match) => [...match.cases.filter(failsWith('garbage')), ...balancedChats(match, failsWith('garbage'))],
       },
     },
@@ -214,6 +226,7 @@ export const nodeLongResponsesStall = {
   detect: {
     component: 'node',
     codes: ['no-answer'],
+    // Whether a response is lost depends on its size.
     where: (testCase) => dataIs(testCase, 'pattern', 'size'),
     explains: (match) => [...[...match.cases, ...servedByNodes(match)].filter(failsWith('no-answer')), ...effectsOfLostRequests(match)],
     facts: ({ failures }) =>

@@ -27,7 +27,9 @@ import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, se
 import { someFailureHas } from '../match-queries.js';
 
 // Defines the findings for nodes and balancers that respond slowly or hang.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `count`, `flag`, `text` and `listed` read a named field from the data of a test result. `testCase.cell` says what was tested.
 
 /** A delay below this makes only a warning, unless a declared limit is exceeded too. */
 const MIN_ERROR_DELAY_MS = 1000;
@@ -39,24 +41,31 @@ const SLOW_NODE_CAUSES: Wording['likely'] = [
 
 const isLongDelay = (testCase: JudgedCase): boolean => count(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
 
+/** True if the node passed the test that opens new connections to it. */
 const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
   cases.some((testCase) => testCase.cell.part === 'connections' && passed(testCase));
 
+/** Returns the test cases that fail or have no result only because a node is slow. */
 function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
   const { view, cases, nodes } = match;
+  const { cells: allTestCases } = view;
   const timeouts = () => [
     ...cases.filter(failsWith('no-answer')),
     ...servedByNodes(match).filter(timedOut),
     ...balancedChats(match, timedOut),
   ];
+  const isServedBySlowNode = (testCase: JudgedCase): boolean => nodes.includes(text(testCase, 'servedNode') ?? '');
+  const isSlowOnLongResponses = cases.some((testCase) => flag(testCase, 'onLongResponses'));
   return [
     ...blockedCases(match),
+    // Streams that only looked buffered because of the delay.
     ...heldStreams(match),
     ...balancedChats(match, failsWith('too-slow', 'gateway-error')),
     ...balancedReads(match),
-    ...view.cells.filter((testCase) => failedWith(testCase, 'delayed') && nodes.includes(text(testCase, 'servedNode') ?? '')),
+    ...allTestCases.filter((testCase) => failedWith(testCase, 'delayed') && isServedBySlowNode(testCase)),
+    // Missing responses count as slowness only if the node still accepts connections.
     ...(acceptsConnections(cases) ? timeouts() : []),
-    ...(cases.some((testCase) => flag(testCase, 'onLongResponses')) ? casesOf(view, 'request-size').filter(isBlocked) : []),
+    ...(isSlowOnLongResponses ? casesOf(view, 'request-size').filter(isBlocked) : []),
   ];
 }
 
@@ -87,6 +96,7 @@ export const balancerSlow = {
   },
   variants: {
     later: {
+      // The delay is short, and only the plain reads through the balancer were found too slow.
       when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReads),
       title: 'Responses come much later through the balancer than directly',
 
@@ -111,16 +121,18 @@ export const nodeSlow = {
     where: (testCase, view) => !isOnBrokenNode(view, testCase),
     when: ({ view, failures }) => areSpecificToNode(view, failures),
     explains: effectsOfSlowNode,
-    facts: ({ failures }) => [
-      listed(
-        failures.filter((testCase) => isOfCheck(testCase, 'node-health')),
-        ({ verdict }) => verdict.reason,
-      ) ??
+    facts({ failures }) {
+      const healthFailures = failures.filter((testCase) => isOfCheck(testCase, 'node-health'));
+      const healthReasons = listed(healthFailures, ({ verdict }) => verdict.reason);
+      if (healthReasons !== undefined) return [healthReasons];
+      return [
         fact`${counted(failures, 'response')} of ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same in time`,
-    ],
+      ];
+    },
   },
   variants: {
     later: {
+      // Only the health check noticed a short delay, and it identified no particular kind of delay.
       when: ({ failures }) =>
         failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasData(testCase, 'delay')),
       title: '{suspect} responds much later than the other nodes from here',
@@ -156,11 +168,10 @@ export const everyNodeSlow = {
     component: 'cluster',
     codes: ['too-slow'],
     where: (testCase, view) => !hasOneNode(view) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
-    when: ({ view, failures }) =>
-      areOnEveryWorkingNode(
-        view,
-        failures.filter((testCase) => failsRegardlessOfRequest(view, testCase.cell.node ?? '', testCase)),
-      ) && spanSeveralProviders(failures),
+    when({ view, failures }) {
+      const generalFailures = failures.filter((testCase) => failsRegardlessOfRequest(view, testCase.cell.node ?? '', testCase));
+      return areOnEveryWorkingNode(view, generalFailures) && spanSeveralProviders(failures);
+    },
     explains: (match) => [
       ...match.cases.filter(failsWith('too-slow')).filter(isThroughBalancer),
       ...blockedCases(match),
@@ -170,6 +181,7 @@ export const everyNodeSlow = {
       fact`${counted(failures, 'request')} came later than the routes allow, and none in time`,
       singleIdentityFact(view, failures),
     ],
+    // The run cannot distinguish slow nodes from providers that are all slow, so the providers are named as the alternative.
     attribution: 'aliased',
     rivals: ({ failures }) => [distinctValues(failures, providerOf).map(providerSuspect)],
     comparedWith: 'same-checks',
@@ -197,6 +209,7 @@ export const nodePauses = {
     codes: ['pauses'],
     explains: ({ cases }) => cases.filter(failsWith('too-slow')),
     facts: ({ failures }) => [
+      // `lost` is the number of late responses, `of` the number of all responses, and `elsewhere` the number of late ones on other nodes.
       fact`it was late ${quantity(failures, 'lost', 'time')} in ${quantity(failures, 'of', 'response')} to GET /, by up to ${listed(failures, 'ms')} ms; other nodes ${quantity(failures, 'elsewhere', 'time')}`,
     ],
     comparedWith: 'same-checks',
@@ -223,6 +236,7 @@ export const requestsDelayed = {
     ],
     comparedWith: 'same-checks',
   },
+  // `needs` lists the stores that the delayed requests depend on.
   values: { needs: fromFailures('needs') },
   variants: {
     store: {
@@ -274,11 +288,13 @@ export const nodeRequestsHang = {
   detect: {
     component: 'node',
     where: (testCase, view) => timedOut(testCase) && !hasOneNode(view),
-    when: ({ view, failures, cases }) =>
-      acceptsConnections(cases) &&
-      spanSeveralProviders(failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase))) &&
-      cases.filter(failsWith('no-answer')).every(timedOut) &&
-      !cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && passed(testCase)),
+    when({ view, failures, cases }) {
+      if (!acceptsConnections(cases)) return false;
+      const chatsThatPassElsewhere = failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase));
+      const hasOnlyTimeouts = cases.filter(failsWith('no-answer')).every(timedOut);
+      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && passed(testCase));
+      return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
+    },
     explains: (match) => [
       ...blockedCases(match),
       ...balancedChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
@@ -287,11 +303,11 @@ export const nodeRequestsHang = {
     ],
     facts({ view, failures, cases }) {
       const chats = failures.filter(isChat);
-      const lookUps = userTokenProbes(view, cases);
+      const userLookups = userTokenProbes(view, cases);
       return [
         fact`it accepted ${counted(chats, 'chat')} over ${listed(chats, providerOf)} and responded to none; every new connection was accepted`,
         factIf(listingsHang(failures), 'its listings of models hang as well'),
-        factIf(lookUps.length > 0 && lookUps.every(passed), 'it looks users up, so the database is not the cause'),
+        factIf(userLookups.length > 0 && userLookups.every(passed), 'it looks users up, so the database is not the cause'),
       ];
     },
   },

@@ -10,30 +10,39 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { resendChat } from '../next-commands.js';
 
 // Defines the findings for streamed responses that are buffered or truncated.
-// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
+// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// `listed` reads a named field from the data of a test result, and `testCase.cell` says what was tested.
 
+/** The number of streams that a finding describes as examples. */
+const MAX_BALANCER_EXAMPLES = 1;
+const MAX_NODE_EXAMPLES = 3;
+
+/** True if the same stream works when it is requested from the nodes directly. */
 const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
-/** The test cases through the balancer that only pass on a failure of a node. */
-const passedOnByBalancer = (view: RunView, failsAlike: (testCase: JudgedCase) => boolean): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => isThroughBalancer(testCase) && failsAlike(testCase) && failsDirectlyToo(view, testCase));
+/** Returns the test cases in which the balancer only relays the failure of a node. */
+function relayedByBalancer(view: RunView, failsAlike: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
+  const { cells: allTestCases } = view;
+  return allTestCases.filter((testCase) => isThroughBalancer(testCase) && failsAlike(testCase) && failsDirectlyToo(view, testCase));
+}
 
-const bufferedStream = (testCase: JudgedCase): string | undefined =>
+const describeBufferedStream = (testCase: JudgedCase): string | undefined =>
   fact`a complete stream arrived within ${listed(testCase, 'spreadMs')} ms in each of ${listed(testCase, 'tries')} tries`;
 
-function truncatedStream(view: RunView, testCase: JudgedCase): string {
+function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
   const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
   return `a stream ended after ${arrivalsMs.length} chunks and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
 }
 
-/** Describes the same stream from a node that completes it. */
-function completeStream({ view, failures }: Match): readonly string[] {
-  const controls = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(passed) ?? []);
-  return atMost(
-    1,
-    controls.map((control) => fact`from ${control.cell.node} ${listed(control, 'pieces')} chunks arrived, and the stream was complete`),
+/** Describes the same stream from one node that completes it, for comparison. */
+function describeCompleteStream({ view, failures }: Match): readonly string[] {
+  const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(passed) ?? []);
+  const descriptions = passingCases.map(
+    (testCase) => fact`from ${testCase.cell.node} ${listed(testCase, 'pieces')} chunks arrived, and the stream was complete`,
   );
+  return atMost(1, descriptions);
 }
 
 export const balancerBuffersStreams = {
@@ -55,14 +64,15 @@ export const balancerBuffersStreams = {
     where: isCausedByBalancer,
     facts: ({ failures }) =>
       atMost(
-        1,
+        MAX_BALANCER_EXAMPLES,
         failures.map(
-          (testCase) => fact`through the balancer ${bufferedStream(testCase)}, directly over ${listed(testCase, 'elsewhereMs')} ms`,
+          (testCase) => fact`through the balancer ${describeBufferedStream(testCase)}, directly over ${listed(testCase, 'elsewhereMs')} ms`,
         ),
       ),
     next: resendChat,
   },
   variants: {
+    // Buffering is an error if the cluster file declares that a route must stream.
     declared: { when: ({ view }) => view.ctx.cluster.routes.some(({ expect }) => expect.streaming === true), severity: 'error' },
   },
 } as const satisfies FindingDefinition;
@@ -83,13 +93,13 @@ export const nodeBuffersStreams = {
     component: 'node',
     codes: ['buffered'],
     where: (testCase, view) => passesOnSomeNode(view, testCase),
-    explains: ({ view }) => passedOnByBalancer(view, failsWith('buffered')),
+    explains: ({ view }) => relayedByBalancer(view, failsWith('buffered')),
     facts: ({ failures }) =>
       atMost(
-        3,
+        MAX_NODE_EXAMPLES,
         failures.map(
           (testCase) =>
-            fact`from ${testCase.cell.node} ${bufferedStream(testCase)}, from other nodes over ${listed(testCase, 'elsewhereMs')} ms`,
+            fact`from ${testCase.cell.node} ${describeBufferedStream(testCase)}, from other nodes over ${listed(testCase, 'elsewhereMs')} ms`,
         ),
       ),
     next: resendChat,
@@ -114,10 +124,10 @@ export const balancerCutsStreams = {
     where: (testCase, view) => isCutStream(view, testCase) && isCausedByBalancer(testCase, view),
     facts: (match) => [
       ...atMost(
-        1,
-        match.failures.map((testCase) => `through the balancer ${truncatedStream(match.view, testCase)}`),
+        MAX_BALANCER_EXAMPLES,
+        match.failures.map((testCase) => `through the balancer ${describeTruncatedStream(match.view, testCase)}`),
       ),
-      ...completeStream(match),
+      ...describeCompleteStream(match),
     ],
     next: resendChat,
   },
@@ -139,13 +149,13 @@ export const nodeCutsStreams = {
     component: 'node',
     // If the stream is cut on every node, the provider is the cause.
     where: (testCase, view) => isCutStream(view, testCase) && passesOnSomeNode(view, testCase),
-    explains: ({ view }) => passedOnByBalancer(view, (testCase) => isCutStream(view, testCase)),
+    explains: ({ view }) => relayedByBalancer(view, (testCase) => isCutStream(view, testCase)),
     facts: (match) => [
       ...atMost(
-        3,
-        match.failures.map((testCase) => `from ${testCase.cell.node} ${truncatedStream(match.view, testCase)}`),
+        MAX_NODE_EXAMPLES,
+        match.failures.map((testCase) => `from ${testCase.cell.node} ${describeTruncatedStream(match.view, testCase)}`),
       ),
-      ...completeStream(match),
+      ...describeCompleteStream(match),
     ],
     next: resendChat,
   },

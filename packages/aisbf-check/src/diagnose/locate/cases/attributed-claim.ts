@@ -1,4 +1,4 @@
-import { uniqBy } from 'es-toolkit';
+import { sumBy, uniqBy } from 'es-toolkit';
 import { failed, failsWith, isChat, passed, text, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
@@ -16,18 +16,27 @@ import type { Claim } from '../../rule.js';
 import type { Attribution } from './attribution.js';
 import { mayBeChance } from './observations.js';
 
+// Turns an attribution, the statistically most likely cause of some failures, into a finding with texts and evidence.
+// An attribution has `culprits` (the blamed suspects), `rivals` (other suspects that would explain the same) and `cells` (the explained test cases).
+// A suspect has a kind (`factor`, such as node) and a name (`level`, such as aisbf-2). A pair is a combination of 2 kinds, such as node and route.
+
 const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
 
 /** Formats suspects for a sentence, such as `nodes a, b with route quick`. Several suspects of one factor are a group that fails together. */
 function formatSuspects(suspects: readonly Suspect[]): string {
   const parts = factorsOf(suspects).map((factor) => {
     const levels = suspects.filter((suspect) => suspect.factor === factor).map(({ level }) => level);
-    return factor === 'entry' ? briefly(levels) : `${factor}${levels.length > 1 ? 's' : ''} ${briefly(levels)}`;
+    // Shortens a long list to "a and 3 others".
+    const names = briefly(levels);
+    // The name of an entry, `balancer`, needs no noun before it.
+    if (factor === 'entry') return names;
+    const noun = levels.length > 1 ? `${factor}s` : factor;
+    return `${noun} ${names}`;
   });
   return parts.join(' with ');
 }
 
-/** Maps a factor to the text variant of the pair finding. The default text is about nodes. */
+/** Maps a factor to the text variant of the pair finding. The default text is about nodes. A vantage is a machine that sent the requests. */
 const PAIR_VARIANTS = {
   node: undefined,
   identity: 'identity',
@@ -36,6 +45,7 @@ const PAIR_VARIANTS = {
   entry: undefined,
   vantage: 'vantage',
 } as const;
+/** The same for a pair that has a rival. */
 const TIED_PAIR_VARIANTS = {
   node: 'tied',
   identity: 'identity-tied',
@@ -47,23 +57,27 @@ const TIED_PAIR_VARIANTS = {
 
 /** Returns the experiment that distinguishes a pair from its rival: keep the factor that both have, and change the other. */
 function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
-  const factor = factorsOf(pair).findLast((one) => !factorsOf(rival).includes(one)) ?? pair.at(-1)?.factor ?? '';
-  const half = (isChanged: boolean): string => formatSuspects(pair.filter((one) => (one.factor === factor) === isChanged));
-  return { factor, kept: half(false), changed: half(true) };
+  const rivalFactors = factorsOf(rival);
+  const factorNotInRival = factorsOf(pair).findLast((candidate) => !rivalFactors.includes(candidate));
+  const factor = factorNotInRival ?? pair.at(-1)?.factor ?? '';
+  const kept = pair.filter((suspect) => suspect.factor !== factor);
+  const changed = pair.filter((suspect) => suspect.factor === factor);
+  return { factor, kept: formatSuspects(kept), changed: formatSuspects(changed) };
 }
 
 /** Returns the finding for suspects of 1 or 2 factors. Rivals are other suspects that explain the same failures. */
 function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
   const isPair = factorsOf(culprits).length > 1;
+  // A phrase such as "on aisbf-3 as admin".
   const pair = whereOf(culprits);
-  const [first] = rivals;
-  if (first === undefined)
+  const [firstRival] = rivals;
+  if (firstRival === undefined)
     return isPair
       ? { id: 'failures-correlate-with-pair', variant: PAIR_VARIANTS[factor], values: { pair } }
       : { id: `failures-correlate-with-${factor}`, variant: undefined };
-  const rival = formatSuspects(first);
+  const rival = formatSuspects(firstRival);
   return isPair
-    ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, first) } }
+    ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, firstRival) } }
     : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
@@ -74,9 +88,10 @@ function storeCorrelationFinding({ level }: Suspect, { rivals }: Attribution): N
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
-/** Lists checks for a title, which has room for 3. */
+const MAX_CHECKS_IN_TITLE = 3;
+
 const summarizeChecks = (checks: readonly string[]): string =>
-  checks.length <= 3 ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
+  checks.length <= MAX_CHECKS_IN_TITLE ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
 
 /** Refines a finding whose failures are all the bare HTTP 500 of a node. */
 function asServerError(finding: NamedFinding): NamedFinding {
@@ -99,20 +114,23 @@ function areServerErrors(view: RunView, { cells }: Attribution): boolean {
 }
 
 /**
- * A route that calls one provider directly is confounded with that provider, unless the provider is seen to complete a chat. A rotation
- * that succeeds does not show that: another member may have served it.
+ * Adds a provider as a rival if only routes are blamed and all their failures used that provider. The route and the provider are then
+ * indistinguishable (`aliased`). A chat that the provider is known to have completed clears the provider.
  */
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
   const { culprits, cells, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
   const [provider, ...others] = unique(cells.filter(failed).map(({ factors }) => factors.provider));
-  if (provider === undefined || others.length > 0 || rivals.flat().some(({ factor }) => factor === 'provider')) return attribution;
-  const completes = (testCase: JudgedCase): boolean =>
+  const usedOneProvider = provider !== undefined && others.length === 0;
+  const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
+  if (!usedOneProvider || hasProviderRival) return attribution;
+  const isCompletedByProvider = (testCase: JudgedCase): boolean =>
     isChat(testCase) && passed(testCase) && (testCase.factors.provider ?? text(testCase, 'servedProvider')) === provider;
-  if (view.cells.some(completes)) return attribution;
+  if (view.cells.some(isCompletedByProvider)) return attribution;
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
 
+/** Chooses the finding by the kind of the first culprit. */
 function findingOf(attribution: Attribution): NamedFinding {
   const checks = summarizeChecks(unique(attribution.cells.map((testCase) => testCase.cell.check)));
   if (attribution.kind === 'everything')
@@ -137,7 +155,7 @@ const describeCodes = (attribution: Attribution): string => {
 };
 
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
-function conclusionsOf({ cells }: Attribution): readonly string[] {
+function definiteReasonsOf({ cells }: Attribution): readonly string[] {
   const concluded = cells.filter((testCase) => failed(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
   return uniqBy(concluded, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
 }
@@ -145,10 +163,9 @@ function conclusionsOf({ cells }: Attribution): readonly string[] {
 function describeRepeats({ cells }: Attribution): readonly string[] {
   const repeated = cells.flatMap(({ attempts }) => attempts ?? []);
   if (repeated.length === 0) return [];
-  const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
-  return [
-    `Repeated to find the cause: ${sum(repeated.map(({ failed }) => failed))} of ${sum(repeated.map(({ of }) => of))} attempts failed`,
-  ];
+  const failedCount = sumBy(repeated, (attempts) => attempts.failed);
+  const totalCount = sumBy(repeated, (attempts) => attempts.of);
+  return [`Repeated to find the cause: ${failedCount} of ${totalCount} attempts failed`];
 }
 
 const describeDoubtful = ({ doubtful }: Attribution): readonly string[] =>
@@ -156,7 +173,7 @@ const describeDoubtful = ({ doubtful }: Attribution): readonly string[] =>
 
 const RULE = 'attribution';
 
-/** True if a claim comes from the statistical attribution. No rule reports the same findings. */
+/** True if a claim (a proposed finding) comes from the statistical attribution, and not from a hand-written rule. */
 export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 
 /** Converts a statistical attribution to a claim (a proposed finding), so that it is counted, waived and reported like that of a rule. */
@@ -168,7 +185,8 @@ export function attributedClaim(view: RunView, located: Attribution): Claim {
     suspects: attribution.culprits,
     facts: [
       describeCodes(attribution),
-      ...conclusionsOf(attribution),
+      ...definiteReasonsOf(attribution),
+      // Quotes the error messages of the failed responses.
       ...errorsInTheirWords(view, attribution.cells),
       ...describeRepeats(attribution),
       ...describeDoubtful(attribution),

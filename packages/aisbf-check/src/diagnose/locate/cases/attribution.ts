@@ -9,9 +9,17 @@ import { type Located, type LocatedCause, locate } from '../locate.js';
 import { type ComparedFactor, isBlockedByCooldown, isFailure, mayBeChance, observationsOf } from './observations.js';
 import { componentsOf, everything, isComponent } from './suspect-components.js';
 
+// Applies the statistical engine (`locate`) to the failed test cases that no hand-written rule explains, and merges the causes that it finds.
+// A suspect is a component with a kind (`factor`, such as node) and a name (`level`, such as aisbf-2). A store is MySQL or Redis.
+
 /** The statistically most likely cause of some failures that no rule explains. */
 export interface Attribution {
+  /**
+   * The cause is certain (`attributed`), indistinguishable from its rivals (`aliased`), or only the most likely one (`ambiguous`).
+   * With `everything`, all requests fail. With `unattributed`, no cause was found.
+   */
   readonly kind: 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
+  /** The suspects that are blamed. */
   readonly culprits: readonly Suspect[];
   /** Other sets of suspects that could explain the same failures. */
   readonly rivals: readonly (readonly Suspect[])[];
@@ -29,8 +37,12 @@ function alternativesOf(
   { kind, cause, rivals }: Located<ComparedFactor>,
   namesOf: (cause: LocatedCause<ComparedFactor>) => readonly Suspect[],
 ): readonly (readonly Suspect[])[] {
-  const named = new Map([cause, ...rivals].map(namesOf).map((suspects) => [JSON.stringify(suspects), suspects]));
-  return [...named.values()].filter((suspects, index) => index === 0 || kind === 'aliased' || !isEverything(suspects));
+  const suspectLists = [cause, ...rivals].map(namesOf);
+  const distinctLists = new Map(suspectLists.map((suspects) => [JSON.stringify(suspects), suspects]));
+  return [...distinctLists.values()].filter((suspects, index) => {
+    const isCause = index === 0;
+    return isCause || kind === 'aliased' || !isEverything(suspects);
+  });
 }
 
 /**
@@ -56,15 +68,20 @@ const isEverything = (suspects: readonly Suspect[]): boolean => suspects.some(({
 /** The lowest failure rate that counts as "everything fails". Below it, failures without a component stay unattributed. */
 const MIN_TOTAL_FAILURE_RATE = 0.95;
 
+/** Converts a cause that the engine located into an attribution to components of the cluster. */
 function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedCase[], storesOf: StoresOf): Attribution {
   const { kind, doubtful, rate } = located;
   const namesOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
   const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, namesOf), cells);
+  const namesComponent = located.cause.some(isComponent);
   // A single wrong response may be random, even if it is the only one of its check.
-  if (cells.length === 1 && cells.every(mayBeChance) && !located.cause.some(isComponent)) return unattributed(cells);
-  if (kind === 'unattributed' || (!located.cause.some(isComponent) && rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
+  const isSingleRandomFailure = cells.length === 1 && cells.every(mayBeChance);
+  if (kind === 'unattributed') return unattributed(cells);
+  if (!namesComponent && (isSingleRandomFailure || rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
+  // The engine says "everything" if all compared test cases fail, but they may all depend on one component.
+  const kindForComponent = kind === 'everything' ? 'attributed' : kind;
   return {
-    kind: isEverything(culprits) ? 'everything' : kind === 'everything' ? 'attributed' : kind,
+    kind: isEverything(culprits) ? 'everything' : kindForComponent,
     culprits,
     rivals,
     doubtful: doubtful.length === 0 ? [] : namesOf(doubtful),
@@ -107,11 +124,12 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
   return [all, ...attributions.filter((one) => !onNodes.includes(one))];
 }
 
-/** Adds the unattributed failures that judge the same response as an attributed one. Several checks may judge one response. */
+/** Adds to each attribution the unattributed failures that come from the same response. Several checks may evaluate one response. */
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
   const located = new Set(found.flatMap((one) => one.cells));
   const unattributedByResponse = groupedBy(
     cases.filter((testCase) => isFailure(testCase) && !located.has(testCase)),
+    // The first entry of `evidence` is the key of the request that decided the result.
     ({ verdict }) => verdict.evidence[0],
   );
   return found.map((attribution) => ({
@@ -126,11 +144,12 @@ function withSameResponses(found: readonly Attribution[], cases: readonly Judged
 /** The factors by which the statistical engine compares test cases. */
 export const CASE_COMPARISON_OPTIONS: LocateOptions<ComparedFactor> = {
   factors: [...countedFactors, 'store', 'check'],
+  // Several nodes may fail as a group. A check is no cause, and only limits where a cause is visible.
   grouped: 'node',
   scope: 'check',
 };
 
-const isStore = ({ culprits: [first, ...more] }: Attribution): boolean => first?.factor === 'store' && more.length === 0;
+const blamesOnlyStore = ({ culprits: [first, ...more] }: Attribution): boolean => first?.factor === 'store' && more.length === 0;
 
 /**
  * Merges a failing store with the nodes that fail when they use it. A failure seen in the store itself names no node. If only one node
@@ -138,20 +157,24 @@ const isStore = ({ culprits: [first, ...more] }: Attribution): boolean => first?
  */
 function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
   const result = [...attributions];
-  for (const store of attributions.filter((one) => isStore(one) && one.cells.some((testCase) => servedNode(testCase) === undefined))) {
+  const failsWithoutNode = ({ cells }: Attribution): boolean => cells.some((testCase) => servedNode(testCase) === undefined);
+  for (const store of attributions.filter((attribution) => blamesOnlyStore(attribution) && failsWithoutNode(attribution))) {
     const nodes = new Set(store.cells.flatMap((testCase) => servedNode(testCase) ?? []));
     if (nodes.size === 1) continue;
-    const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === store.culprits[0]?.level);
+    const hasSeveralNodes = nodes.size > 1;
+    const storeName = store.culprits[0]?.level;
+    // `byCheck` lists the stores that the check itself needs, apart from the lookup of a token.
+    const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === storeName);
     const failsOnlyAtStore = ({ cells }: Attribution): boolean => cells.every(needsStore);
-    const onNodes = result.filter(
-      (attribution) =>
-        attribution.culprits.some(({ factor }) => factor === 'node') &&
-        (nodes.size > 1 ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)),
-    );
-    const cause = nodes.size > 1 ? undefined : onNodes.find((one) => one.culprits.length === 1 || !failsOnlyAtStore(one));
-    const [kept, absorbed] = cause === undefined ? [store, onNodes] : [cause, [store]];
+    const nodeAttributions = result
+      .filter(({ culprits }) => culprits.some(({ factor }) => factor === 'node'))
+      .filter((attribution) => (hasSeveralNodes ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)));
+    const canAbsorbStore = (attribution: Attribution): boolean => attribution.culprits.length === 1 || !failsOnlyAtStore(attribution);
+    const faultyNode = hasSeveralNodes ? undefined : nodeAttributions.find(canAbsorbStore);
+    const kept = faultyNode ?? store;
+    const absorbed = faultyNode === undefined ? nodeAttributions : [store];
     result[result.indexOf(kept)] = { ...kept, cells: unique([kept, ...absorbed].flatMap(({ cells }) => cells)) };
-    for (const one of absorbed) result.splice(result.indexOf(one), 1);
+    for (const attribution of absorbed) result.splice(result.indexOf(attribution), 1);
   }
   return result;
 }
@@ -194,14 +217,19 @@ export function attributeRemainder(
     CASE_COMPARISON_OPTIONS,
   );
   const found = located
-    .map((one) => attributionOf(one, unique(one.failures.flatMap((at) => probes[at]?.cell ?? [])), storesOf))
-    .filter(({ kind, cells: own }) => kind !== 'unattributed' && own.length > 0);
-  const named = withSameResponses(found, cases);
-  const explained = new Set(named.flatMap(({ cells: own }) => own));
+    .map((cause) => {
+      const failedCases = unique(cause.failures.flatMap((index) => probes[index]?.cell ?? []));
+      return attributionOf(cause, failedCases, storesOf);
+    })
+    .filter(({ kind, cells }) => kind !== 'unattributed' && cells.length > 0);
+  const attributions = withSameResponses(found, cases);
+  const explained = new Set(attributions.flatMap(({ cells }) => cells));
   const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
   const nodes = new Set(cases.flatMap((testCase) => servedNode(testCase) ?? []));
-  return [
-    ...mergePrivateProviders(mergeStoresWithNodes(mergeBySuspects(mergeAllNodes(mergeBySuspects(named), nodes)), storesOf), cases),
-    ...(unexplained.length === 0 ? [] : [unattributed(unexplained)]),
-  ];
+  let merged = mergeBySuspects(attributions);
+  // Merging all nodes can create a second attribution to "everything", so equal suspects are merged again.
+  merged = mergeBySuspects(mergeAllNodes(merged, nodes));
+  merged = mergeStoresWithNodes(merged, storesOf);
+  merged = mergePrivateProviders(merged, cases);
+  return unexplained.length === 0 ? merged : [...merged, unattributed(unexplained)];
 }

@@ -18,6 +18,10 @@ import type { StoresOf } from '../../facts/needed-stores.js';
 import { namedProviders, possibleServingProviders } from '../../facts/served-provider.js';
 import type { LevelExposure, Observation } from '../observation.js';
 
+// Converts test results into observations, the input of the statistical search for causes. An observation says that `failed` out of `of`
+// requests failed, and which components those requests passed through (`met`). A component has a kind (`factor`, such as node) and a name
+// (`level`, such as aisbf-2). `count`, `map` and `text` read a named field from the data of a test result.
+
 /** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
 export type ComparedFactor = (typeof countedFactors)[number] | 'store' | 'check';
 
@@ -26,6 +30,7 @@ interface Counts {
   readonly of: number;
 }
 
+/** Reads request counts from result data. Checks report their failures under either `failed` or `lost`. */
 const countsIn = (entry: Json): Counts => ({
   failed: Math.max(numberIn(entry, 'failed'), numberIn(entry, 'lost')),
   of: numberIn(entry, 'of'),
@@ -34,7 +39,7 @@ const countsIn = (entry: Json): Counts => ({
 /** The context that is needed to find the components on the path of a test case. */
 interface Paths {
   readonly storesOf: StoresOf;
-  /** See {@link namedProviders}. */
+  /** The providers that {@link namedProviders} returns for the compared test cases. */
   readonly named: ReadonlySet<string>;
 }
 
@@ -54,6 +59,7 @@ function involvedLevels(
   return factor === 'provider' ? possibleServingProviders(testCase, named) : unique(levelsOf(testCase, factor));
 }
 
+/** Returns the components that a test case passed through. If several of one kind are possible, each gets an equal probability (`share`). */
 function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly LevelExposure<ComparedFactor>[] {
   const levels = countedFactors.flatMap((factor) => {
     const factorLevels = involvedLevels(testCase, factor, node, paths);
@@ -73,6 +79,7 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
 /** True if the request went through a balancer that does not name the node it chose. */
 const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
 
+/** A single request can fail with these result codes by chance. */
 const CHANCE_CODES: readonly ResultCode[] = [
   'no-answer',
   'garbage',
@@ -87,27 +94,34 @@ const CHANCE_CODES: readonly ResultCode[] = [
 /** A node reports these codes only after several attempts at a provider (docs/internals/aisbf/rotations.md, Attempts; docs/internals/aisbf/http.md). */
 const RETRIED_CODES: readonly ResultCode[] = ['upstream-failed', 'in-cooldown'];
 
-/** True if the failure of a single request may be random. A code that is specific to a check rests on several consistent responses. */
+/** True if the failure may be random. Any other result code is reported only after several consistent responses. */
 export const mayBeChance = (testCase: JudgedCase): boolean =>
   !hasCode(testCase, ...RETRIED_CODES) && (isProviderCode(testCase.verdict.code) || hasCode(testCase, ...CHANCE_CODES));
 
 /** A failure that cannot be random counts as this many failed requests. */
 const CERTAIN_FAILURE_WEIGHT = 3;
 
-/** Converts a test case to observations. It uses the request counts of the result if there are any, per node if possible. */
+/**
+ * Converts a test case to observations. It uses the request counts of the result if there are any, per node if possible.
+ *
+ * @param unknown `['node']` if any node may have served the requests, otherwise empty
+ */
 function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
   // Counts that contradict the result are not failures. They may be expected rejections, for example.
-  const agrees = (counts: readonly Counts[]): boolean =>
-    counts.some(({ of }) => of > 0) && counts.some((own) => own.failed > 0) === isFailure(testCase);
+  const matchesResult = (counts: readonly Counts[]): boolean => {
+    const hasRequests = counts.some(({ of }) => of > 0);
+    const hasFailures = counts.some(({ failed }) => failed > 0);
+    return hasRequests && hasFailures === isFailure(testCase);
+  };
   const byNode = Object.entries(map(testCase, 'byNode')).map(([node, counts]) => ({
     met: exposuresOf(testCase, node, paths),
     ...countsIn(counts),
   }));
-  if (agrees(byNode)) return byNode;
+  if (matchesResult(byNode)) return byNode;
   const reported = { failed: Math.max(count(testCase, 'failed'), count(testCase, 'lost')), of: count(testCase, 'of') };
   const weight = isFailure(testCase) && !mayBeChance(testCase) ? CERTAIN_FAILURE_WEIGHT : 1;
   const { failed, of } = testCase.attempts ?? { failed: isFailure(testCase) ? 1 : 0, of: 1 };
-  const counts = agrees([reported]) ? reported : { failed: failed * weight, of: of * weight };
+  const counts = matchesResult([reported]) ? reported : { failed: failed * weight, of: of * weight };
   return [{ met: exposuresOf(testCase, undefined, paths), unknown, ...counts }];
 }
 
@@ -140,10 +154,8 @@ export function observationsOf(
   // A balancer without failures may be avoiding a broken node, so its requests are no evidence in favour of any node.
   const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
   const paths = { storesOf, named: namedProviders(cases) };
-  return cases.flatMap((cell) =>
-    toObservations(cell, hasFailureOnUnknownNode && hasUnknownNode(cell) ? ['node'] : [], paths).map((observation) => ({
-      cell,
-      observation,
-    })),
-  );
+  return cases.flatMap((testCase) => {
+    const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && hasUnknownNode(testCase) ? ['node'] : [];
+    return toObservations(testCase, unknownFactors, paths).map((observation) => ({ cell: testCase, observation }));
+  });
 }

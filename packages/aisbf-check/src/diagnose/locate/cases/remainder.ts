@@ -5,22 +5,26 @@ import { neededStores } from '../../facts/needed-stores.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
-/** Returns the test cases that no rule explains, from each check that has an unexplained failure. Passes are included as controls. */
-export function remainderOf(view: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
-  const checks = new Set(
-    view.cells.filter((testCase) => isFailure(testCase) && !explained.has(testCase.id)).map((testCase) => testCase.cell.check),
-  );
-  return view.cells.filter((testCase) => isInformativeCase(testCase) && checks.has(testCase.cell.check) && !explained.has(testCase.id));
+// Finds causes for the "remainder": the failures that no hand-written rule explains. The result is a list of attributions. Each blames
+// `culprits` (a kind, `factor`, and a name, `level`), lists alternative suspects (`rivals`), and holds the explained test cases (`cells`).
+
+/** Returns the unexplained test cases of each check that has an unexplained failure. Passing ones are included for comparison. */
+export function remainderOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
+  const unexplained = testCases.filter(({ id }) => !explained.has(id));
+  const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
+  return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
 }
 
 /**
  * True if an attribution is worth reporting although none of its test cases failed outright. An unreadable store is evidence only against
  * that store. A provider in cooldown is evidence only against a node, when other nodes succeed with the same provider.
  */
-const isDefinite = ({ kind, culprits, rivals, cells }: Attribution): boolean =>
-  cells.every(isBlockedByCooldown)
-    ? [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'))
-    : kind === 'attributed' && culprits.every(({ factor }) => factor === 'store');
+function isWorthReporting({ kind, culprits, rivals, cells: testCases }: Attribution): boolean {
+  if (testCases.every(isBlockedByCooldown))
+    return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
+  const isCertain = kind === 'attributed';
+  return isCertain && culprits.every(({ factor }) => factor === 'store');
+}
 
 /**
  * Blames MySQL if most nodes return errors of their own, for several callers, and only for requests that need the database. No single
@@ -30,13 +34,14 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   const needsDatabase = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
   const errors = cases.filter(isNodesOwnError);
   const nodes = unique(errors.flatMap((testCase) => servedNode(testCase) ?? []));
-  if (nodes.length < 2 || 2 * nodes.length <= nodesOf(view).length || !errors.every(needsDatabase)) return [];
+  const affectsMostNodes = nodes.length >= 2 && nodes.length > nodesOf(view).length / 2;
+  if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   const callers = unique(errors.flatMap(({ cell }) => cell.identity ?? []));
   // If only some nodes fail and they never reach the database, their link to it is broken instead.
-  const isShared =
-    nodes.length === nodesOf(view).length ||
-    nodes.every((node) => directCasesOn(view, node).some((testCase) => passed(testCase) && isUser(view, testCase.cell.identity)));
-  if (callers.length < 2 || !isShared) return [];
+  const servesSomeUser = (node: string): boolean =>
+    directCasesOn(view, node).some((testCase) => passed(testCase) && isUser(view, testCase.cell.identity));
+  const isDatabaseAtFault = nodes.length === nodesOf(view).length || nodes.every(servesSomeUser);
+  if (callers.length < 2 || !isDatabaseAtFault) return [];
   return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: errors }];
 }
 
@@ -44,10 +49,12 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {
   const remainder = remainderOf(view, explained);
   if (remainder.length === 0) return [];
-  const [shared] = databaseErrors(view, remainder);
-  if (shared !== undefined)
-    return mergeBySuspects([shared, ...attributionsOf(view, new Set([...explained, ...shared.cells.map(({ id }) => id)]))]);
+  const [databaseCause] = databaseErrors(view, remainder);
+  if (databaseCause !== undefined) {
+    const nowExplained = new Set([...explained, ...databaseCause.cells.map(({ id }) => id)]);
+    return mergeBySuspects([databaseCause, ...attributionsOf(view, nowExplained)]);
+  }
   return attributeRemainder(remainder, (testCase) => neededStores(view, testCase)).filter(
-    (attribution) => attribution.cells.some(failed) || isDefinite(attribution),
+    (attribution) => attribution.cells.some(failed) || isWorthReporting(attribution),
   );
 }

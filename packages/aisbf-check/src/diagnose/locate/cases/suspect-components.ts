@@ -4,6 +4,10 @@ import type { Suspect } from '../../../model/finding.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
 import type { ComparedFactor } from './observations.js';
 
+// Decides which components of the cluster to blame for a statistically located cause. Causes and suspects both consist of a kind (`factor`,
+// such as node) and a name (`level`, such as aisbf-2). The factor `entry` is how a request entered the cluster: `direct` or `balancer`.
+
+/** The suspect that stands for the whole cluster. */
 export const everything: Suspect = { factor: 'everything', level: '*' };
 
 const balancer: Suspect = { factor: 'entry', level: 'balancer' };
@@ -14,17 +18,24 @@ type Levels = readonly { readonly factor: ComparedFactor; readonly level: string
 export const isComponent = ({ factor, level }: Levels[number]): boolean =>
   factor !== 'check' && !(factor === 'entry' && level === 'direct');
 
+const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
+
 /** Returns the single node, balancer, provider or store that all these test cases depend on, if there is one. */
 function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
+  /** Returns a suspect if every test case has exactly one level of the factor, and it is the same level. */
   const soleShared = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
-    const [first, ...more] = unique(cases.map((testCase) => JSON.stringify(levelsOf(testCase))));
-    const [level, another] = first === undefined || more.length > 0 ? [] : cases.slice(0, 1).flatMap(levelsOf);
-    return level === undefined || another !== undefined ? undefined : { factor, level };
+    const levelLists = cases.map((testCase) => levelsOf(testCase));
+    if (levelLists.some((levels) => levels.length !== 1)) return undefined;
+    const [level, ...otherLevels] = unique(levelLists.flat());
+    return level !== undefined && otherLevels.length === 0 ? { factor, level } : undefined;
   };
-  const allUseBalancer = cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
+  const nodesOfCase = (testCase: JudgedCase): readonly string[] => {
+    const node = servedNode(testCase);
+    return node === undefined ? [] : [node];
+  };
   return (
-    soleShared('node', (testCase) => [servedNode(testCase) ?? []].flat()) ??
-    (allUseBalancer ? balancer : undefined) ??
+    soleShared('node', nodesOfCase) ??
+    (allUseBalancer(cases) ? balancer : undefined) ??
     soleShared('provider', providersOf) ??
     soleShared('store', (testCase) => storesOf(testCase).byCheck)
   );
@@ -37,11 +48,14 @@ function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | u
 export function componentsOf(cause: Levels, cases: readonly JudgedCase[], storesOf: StoresOf): readonly Suspect[] {
   const named = cause.filter(isComponent);
   const hasNode = named.some(({ factor }) => factor === 'node');
-  const components = named.flatMap(({ factor, level }) =>
-    factor === 'check' || (factor === 'store' && hasNode) ? [] : [{ factor, level } satisfies Suspect],
-  );
+  const components = named.flatMap(({ factor, level }): readonly Suspect[] => {
+    // `isComponent` has already removed the checks. This line only narrows the type.
+    if (factor === 'check') return [];
+    if (factor === 'store' && hasNode) return [];
+    return [{ factor, level }];
+  });
   // If a node fails only through the balancer, the link between the two is the suspect.
-  const failsOnlyThroughBalancer = hasNode && components.length === 1 && cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
+  const failsOnlyThroughBalancer = hasNode && components.length === 1 && allUseBalancer(cases);
   if (failsOnlyThroughBalancer) return [balancer, ...components];
   return components.length > 0 ? components : [sharedBy(cases, storesOf) ?? everything];
 }
