@@ -11,19 +11,40 @@ import { judgeRow } from './row.js';
 import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
+
+// The `part` of a test case says what it tests. These parts exist besides `no-token` and `wrong-token`.
+/** A node accepts a declared identity. */
+const ACCEPTED = 'accepted';
+/** A node belongs to this environment, and not to a neighbouring one such as staging. */
 const ENVIRONMENT = 'environment';
+/** The database row of an identity matches the cluster file. */
 const ROW = 'row';
 
 const unknownCallerCases = (node: string): readonly TestCase[] => ['no-token', 'wrong-token'].map((part) => ({ check: CHECK, node, part }));
 
-const allCases = (ctx: CheckContext): readonly TestCase[] => [
-  ...probedNodes(ctx.cluster).flatMap((node) => [
-    ...ctx.cluster.identities.map((identity) => ({ check: CHECK, node: node.id, identity: identity.id, part: 'accepted' })),
-    ...unknownCallerCases(node.id),
-    ...(neighboursWithToken(ctx).length === 0 ? [] : [{ check: CHECK, node: node.id, part: ENVIRONMENT }]),
-  ]),
-  ...(ctx.cluster.mysql === undefined ? [] : ctx.cluster.identities.map(({ id }) => ({ check: CHECK, identity: id, part: ROW }))),
-];
+function casesWithAuthentication(ctx: CheckContext): readonly TestCase[] {
+  const { cluster } = ctx;
+  const canRecognizeNeighbours = neighboursWithToken(ctx).length > 0;
+  const nodeCases = probedNodes(cluster).flatMap(({ id: node }) => {
+    const identityCases = cluster.identities.map(({ id }) => ({ check: CHECK, node, identity: id, part: ACCEPTED }));
+    const environmentCases = canRecognizeNeighbours ? [{ check: CHECK, node, part: ENVIRONMENT }] : [];
+    return [...identityCases, ...unknownCallerCases(node), ...environmentCases];
+  });
+  const rowCases = cluster.mysql === undefined ? [] : cluster.identities.map(({ id }) => ({ check: CHECK, identity: id, part: ROW }));
+  return [...nodeCases, ...rowCases];
+}
+
+/** Returns the test cases. If authentication is off, only the unknown callers are tried. */
+function testCasesOf(ctx: CheckContext): readonly TestCase[] {
+  if (isAuthenticationOff(ctx.cluster)) return probedNodes(ctx.cluster).flatMap(({ id }) => unknownCallerCases(id));
+  return casesWithAuthentication(ctx);
+}
+
+function maxRequestsOf({ part }: TestCase, ctx: CheckContext): number {
+  if (part === ENVIRONMENT) return ctx.cluster.identities.length + neighboursWithToken(ctx).length;
+  // A row takes one query for the token's owner, and may take a second one to see whether that user is deactivated.
+  return part === ROW ? 2 : 1;
+}
 
 /**
  * Tests that each node accepts every declared identity, rejects a missing or made-up token, and does not belong to a neighbouring
@@ -36,20 +57,18 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]],
-  cells: (ctx) => (isAuthenticationOff(ctx.cluster) ? probedNodes(ctx.cluster).flatMap(({ id }) => unknownCallerCases(id)) : allCases(ctx)),
-  worstCase: ({ part }, ctx) => ({
-    requests: part === ENVIRONMENT ? ctx.cluster.identities.length + neighboursWithToken(ctx).length : part === 'row' ? 2 : 1,
-    completions: 0,
-  }),
+  needs: () => [[]], // The check only reads, so it needs no permission.
+  cells: testCasesOf,
+  worstCase: (testCase, ctx) => ({ requests: maxRequestsOf(testCase, ctx), completions: 0 }),
   *judge({ node = '', identity: id = '', part }, ctx) {
     if (part === ENVIRONMENT) return yield* judgeEnvironment(ctx, node);
     const identity = identityOf(ctx.cluster, id);
     if (part === ROW && identity !== undefined) return yield* judgeRow(ctx, identity);
-    if (part !== 'accepted') {
+    if (part !== ACCEPTED) {
       const judgeCaller = isAuthenticationOff(ctx.cluster) ? judgeOpenNode : judgeUnknown;
       return yield* judgeCaller(ctx, node, part === 'no-token' ? withoutToken : withWrongToken);
     }
-    return identity === undefined ? needMissing('an identity', `${id} is not declared`) : yield* judgeIdentity(ctx, node, identity);
+    if (identity === undefined) return needMissing('an identity', `${id} is not declared`);
+    return yield* judgeIdentity(ctx, node, identity);
   },
 });

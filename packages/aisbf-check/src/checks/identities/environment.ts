@@ -8,9 +8,9 @@ import { tokenProbe, toNode } from '../probes/http.js';
 import { judgeIdentity } from './accepted.js';
 import type { IdentitiesKind } from './kind.js';
 
-/** Returns the names of the neighbours (other environments) that declare a token, by which their nodes can be recognized. */
+/** Returns the names of the neighbours (other environments, such as staging) that declare a token by which their nodes can be recognized. */
 export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[] =>
-  cluster.neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [name]));
+  cluster.neighbours.filter(({ probe }) => probe !== undefined).map(({ name }) => name);
 
 /**
  * Tests whether a node belongs to this environment, which it does if it accepts any declared identity. Only a node that knows none of them
@@ -18,11 +18,13 @@ export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[
  */
 export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<TestResult<IdentitiesKind>> {
   const attempts = yield* together(ctx.cluster.identities.map((identity) => attempt(judgeIdentity(ctx, node, identity))));
-  const results = attempts.map((one) => (one.kind === 'value' ? one.value : one.verdict));
-  const known = results.find(({ status }) => status === 'pass');
-  if (known !== undefined) return pass(`${node} knows identities of this environment`, known.evidence);
+  // An attempt that ended early, for example without a response, holds its test result in `verdict`.
+  const results = attempts.map((tried) => (tried.kind === 'value' ? tried.value : tried.verdict));
+  const accepted = results.find(({ status }) => status === 'pass');
+  if (accepted !== undefined) return pass(`${node} knows identities of this environment`, accepted.evidence);
   const evidence = results.flatMap((result) => result.evidence);
-  if (results.length === 0 || results.some(({ data }) => data['refusal'] !== 'unknown-token'))
+  const areAllTokensUnknown = results.length > 0 && results.every(({ data }) => data['refusal'] === 'unknown-token');
+  if (!areAllTokensUnknown)
     return notApplicable('inconclusive', `whether ${node} knows any user of this environment could not be evaluated`, evidence, {
       because: 'untold',
     });
@@ -30,8 +32,10 @@ export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<Test
   const requests = environments.map((name) => tokenProbe(ctx, toNode(node), { kind: 'neighbour', name } satisfies Bearer));
   const schema = ctx.contract.endpoints[ctx.contract.tokenProbe].schema;
   const replies = yield* together(requests.map((request) => attempt(jsonOf(ctx, request, schema))));
+  // A reply has a value only if the node accepted the token and returned the expected JSON.
   const acceptedIndex = replies.findIndex(({ kind }) => kind === 'value');
-  const [environment, request] = [environments[acceptedIndex], requests[acceptedIndex]];
+  const environment = environments[acceptedIndex];
+  const request = requests[acceptedIndex];
   if (environment === undefined || request === undefined)
     return notApplicable('inconclusive', `${node} knows no user of this environment or of a neighbour`, evidence, {
       because: 'unknown-environment',

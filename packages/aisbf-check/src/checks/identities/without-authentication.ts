@@ -7,8 +7,8 @@ import type { IdentitiesKind } from './kind.js';
 import { judgeUnknown, type UnknownCaller } from './rejected.js';
 
 /**
- * Verifies `authentication: false`: the node must serve a caller that a node with authentication rejects. That proves nothing about tokens,
- * so the result is never a pass.
+ * Tests a node of a cluster that declares `authentication: false`. The usual test of an unknown caller is inverted: the node fails if it
+ * rejects the caller. Accepting the caller (code `let-in`) proves nothing about tokens, so that is "not applicable" rather than a pass.
  */
 export function* judgeOpenNode(ctx: CheckContext, node: string, caller: UnknownCaller): Judging<TestResult<IdentitiesKind>> {
   const result = yield* resultOf(judgeUnknown(ctx, node, caller));

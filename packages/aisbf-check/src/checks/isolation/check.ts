@@ -1,10 +1,23 @@
-import { type Check, defineCheck } from '../core/check.js';
+import type { TestCase } from '../../model/test-case.js';
+import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { whyNoConcurrentClients } from './clients.js';
 import { concurrentCost, judgeConcurrent } from './concurrent.js';
 import type { IsolationKind } from './kind.js';
 import { globalRoutesOf } from './same-id.js';
 import { judgeTenants, tenantsCost, whyNoTenantCases } from './tenants.js';
+
+/** Returns a test case for each route to a global rotation or autoselect (a named group of models that all users share). */
+function tenantCases(ctx: CheckContext): readonly TestCase[] {
+  if (whyNoTenantCases(ctx) !== undefined) return [];
+  return globalRoutesOf(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' }));
+}
+
+/** Returns a test case for each node. Only these test cases have a `node`. */
+function concurrentCases(ctx: CheckContext): readonly TestCase[] {
+  if (whyNoConcurrentClients(ctx) !== undefined) return [];
+  return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, part: 'concurrent' }));
+}
 
 const CHECK = 'isolation';
 
@@ -23,16 +36,9 @@ export const isolation: Check<IsolationKind> = defineCheck({
     const [noTenantsReason, noClientsReason] = [whyNoTenantCases(ctx), whyNoConcurrentClients(ctx)];
     return noTenantsReason !== undefined && noClientsReason !== undefined ? `${noTenantsReason}; or it ${noClientsReason}` : undefined;
   },
-  // Finding routes with equal ids only needs reads, but detecting swapped responses needs completions.
+  // Detecting swapped responses needs the permission to spend tokens. Finding routes with equal ids only reads and needs none.
   needs: (ctx) => (whyNoConcurrentClients(ctx) === undefined ? [['spends']] : [[]]),
-  cells: (ctx) => [
-    ...(whyNoTenantCases(ctx) === undefined
-      ? globalRoutesOf(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' }))
-      : []),
-    ...(whyNoConcurrentClients(ctx) === undefined
-      ? probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, part: 'concurrent' }))
-      : []),
-  ],
+  cells: (ctx) => [...tenantCases(ctx), ...concurrentCases(ctx)],
   worstCase: ({ node }, ctx) => (node === undefined ? tenantsCost(ctx) : concurrentCost(ctx)),
   judge: ({ node, route }, ctx) => (node === undefined ? judgeTenants(ctx, route) : judgeConcurrent(ctx, node)),
 });

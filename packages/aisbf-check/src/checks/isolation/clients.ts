@@ -9,7 +9,9 @@ import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { whyChatIsImpossible } from '../scenarios/send-chat.js';
 
-/** The run would not send more chats concurrently anyway. */
+// Chooses the clients that send chats at the same time, to test that a node does not swap their responses.
+
+/** A run has at most this many chats in flight, so more clients would not help. */
 const MAX_CLIENTS = 4;
 
 /** A sender of concurrent chats. Each client needs a different provider, because a run sends a provider only one chat at a time. */
@@ -21,28 +23,29 @@ export interface ConcurrentClient {
   readonly route: string;
 }
 
-/** Picks for each identity the first direct route whose provider no other client uses. */
+/** Picks for each identity the first route that names one provider, which no other client uses. The result is cached for the run. */
 export const concurrentClients = oncePer((ctx: CheckContext): readonly ConcurrentClient[] => {
-  const chosen = new Map<string, ConcurrentClient>();
+  const clientsByIdentity = new Map<string, ConcurrentClient>();
   for (const route of completingRoutes(ctx.cluster)) {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined || route.expect.streaming === true) continue;
     for (const id of route.identities) {
       const identity = identityOf(ctx.cluster, id);
-      if (identity === undefined || chosen.has(id) || whyChatIsImpossible(ctx, { identity, model }) !== undefined) continue;
+      if (identity === undefined || clientsByIdentity.has(id)) continue;
+      if (whyChatIsImpossible(ctx, { identity, model }) !== undefined) continue;
       const [provider] = directProvidersOf(model, identity) ?? [];
-      if (provider !== undefined && ![...chosen.values()].some((one) => one.provider === provider))
-        chosen.set(id, { identity, model, provider, route: route.id });
+      const isProviderTaken = [...clientsByIdentity.values()].some((client) => client.provider === provider);
+      if (provider !== undefined && !isProviderTaken) clientsByIdentity.set(id, { identity, model, provider, route: route.id });
     }
   }
-  return [...chosen.values()].slice(0, MAX_CLIENTS);
+  return [...clientsByIdentity.values()].slice(0, MAX_CLIENTS);
 });
 
 /** Returns why concurrent chats cannot be tested, or undefined if they can. */
 export const whyNoConcurrentClients = (ctx: CheckContext): string | undefined =>
   concurrentClients(ctx).length < 2 ? `needs two users with routes to different providers; ${declarationHint('company')}` : undefined;
 
-/** Returns the control chat that shows that the provider responds on this node. `route-matrix` sends the same chat. */
+/** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */
 export const clientControlChat = (
   ctx: CheckContext,
   node: string,

@@ -6,7 +6,7 @@ import { completionOf } from '../scenarios/chat-result.js';
 import { type ConcurrentClient, clientControlChat, concurrentClients } from './clients.js';
 import { CHATS_PER_CLIENT, type MarkedChat, markedChat } from './marked-chats.js';
 
-/** A chat that completed. */
+/** A completed chat whose prompt told the model to repeat a unique word. */
 export interface CompletedChat extends MarkedChat {
   readonly text: string;
   /** The provider that the response names. */
@@ -14,10 +14,13 @@ export interface CompletedChat extends MarkedChat {
   readonly observation: Observation;
 }
 
-function* complete(chat: MarkedChat): Judging<readonly CompletedChat[]> {
-  const observation = yield* observe(chat.question);
-  const { text, servedBy } = (yield* completionOf(chat.question)) ?? {};
-  return text === undefined ? [] : [{ ...chat, text, observation, ...omitUndefined({ servedBy }) }];
+/** Sends a chat. Returns undefined if it does not complete. */
+function* sendMarkedChat(chat: MarkedChat): Judging<CompletedChat | undefined> {
+  const { question: request } = chat;
+  const observation = yield* observe(request);
+  const completion = yield* completionOf(request);
+  if (completion?.text === undefined) return undefined;
+  return { ...chat, text: completion.text, observation, ...omitUndefined({ servedBy: completion.servedBy }) };
 }
 
 /** Sends the chats numbered `from` up to `to` (exclusive) of all these clients concurrently, and returns those that completed. */
@@ -25,22 +28,25 @@ function* sendAtOnce(
   ctx: CheckContext,
   node: string,
   senders: readonly ConcurrentClient[],
-  from: number,
-  to: number,
+  { from, to }: { readonly from: number; readonly to: number },
 ): Judging<readonly CompletedChat[]> {
-  const waves = Array.from({ length: to - from }, (_, index) => senders.flatMap((client) => markedChat(ctx, node, client, from + index)));
-  return (yield* together(waves.flat().map((chat) => complete(chat)))).flat();
+  const chatNumbers = Array.from({ length: to - from }, (_, index) => from + index);
+  const chats = chatNumbers.flatMap((nth) => senders.flatMap((client) => markedChat(ctx, node, client, nth)));
+  const results = yield* together(chats.map((chat) => sendMarkedChat(chat)));
+  return results.filter((chat) => chat !== undefined);
 }
 
-/** Returns the clients whose provider completes a control chat on this node. */
+/** Returns the clients whose provider completes an ordinary chat on this node. */
 function* readyClients(ctx: CheckContext, node: string): Judging<readonly ConcurrentClient[]> {
-  const completed = yield* together(
-    concurrentClients(ctx).map(function* (client): Judging<readonly ConcurrentClient[]> {
+  const clients = yield* together(
+    concurrentClients(ctx).map(function* (client): Judging<ConcurrentClient | undefined> {
       const request = clientControlChat(ctx, node, client);
-      return request === undefined || (yield* completionOf(request)) === undefined ? [] : [client];
+      if (request === undefined) return undefined;
+      const completion = yield* completionOf(request);
+      return completion === undefined ? undefined : client;
     }),
   );
-  return completed.flat();
+  return clients.filter((client) => client !== undefined);
 }
 
 /**
@@ -50,7 +56,9 @@ function* readyClients(ctx: CheckContext, node: string): Judging<readonly Concur
 export function* sendConcurrentChats(ctx: CheckContext, node: string): Judging<readonly CompletedChat[]> {
   const ready = yield* readyClients(ctx, node);
   if (ready.length < 2) return [];
-  const first = yield* sendAtOnce(ctx, node, ready, 0, 1);
-  const repeating = first.flatMap(({ client, text, word }) => (text.includes(word) ? [client] : []));
-  return repeating.length < 2 ? first : [...first, ...(yield* sendAtOnce(ctx, node, repeating, 1, CHATS_PER_CLIENT))];
+  const firstChats = yield* sendAtOnce(ctx, node, ready, { from: 0, to: 1 });
+  const echoingClients = firstChats.filter(({ text, word }) => text.includes(word)).map(({ client }) => client);
+  if (echoingClients.length < 2) return firstChats;
+  const furtherChats = yield* sendAtOnce(ctx, node, echoingClients, { from: 1, to: CHATS_PER_CLIENT });
+  return [...firstChats, ...furtherChats];
 }

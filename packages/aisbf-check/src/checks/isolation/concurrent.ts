@@ -12,18 +12,25 @@ import { type CompletedChat, sendConcurrentChats } from './concurrent-chats.js';
 import type { IsolationKind } from './kind.js';
 import { CHATS_PER_CLIENT, markedChat, markedChatsIn } from './marked-chats.js';
 
+// Tests that a node does not swap the responses of simultaneous chats. Each chat is "marked": its prompt tells the model to repeat a unique
+// word. The field `question` of a chat holds its HTTP request.
+
+/** Returns the maximum cost for one node. Each client sends 1 ordinary chat, which shows that its provider works, and its marked chats. */
 export function concurrentCost(ctx: CheckContext): Cost {
   const chats = allowed(ctx, 'spends') ? concurrentClients(ctx).length * (CHATS_PER_CLIENT + 1) : 0;
   return { requests: chats, completions: chats };
 }
 
-const namesOf = (responses: readonly CompletedChat[]): readonly string[] => [...new Set(responses.map(({ client }) => client.identity.id))];
+const identityIdsOf = (responses: readonly CompletedChat[]): readonly string[] => [
+  ...new Set(responses.map(({ client }) => client.identity.id)),
+];
 
-/** A response that went to the wrong client. `whose` is the identity that it was meant for, and `asked` the node that got that request. */
+/** A response that went to the wrong client. */
 interface Misdelivery {
   readonly response: CompletedChat;
-  readonly whose: string;
-  readonly asked: string;
+  /** The identity that the response was meant for, and the node to which that identity sent its request. */
+  readonly intendedIdentity: string;
+  readonly intendedNode: string;
   readonly evidence: readonly string[];
 }
 
@@ -31,8 +38,9 @@ interface Misdelivery {
 function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
     const other = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
-    if (other !== undefined)
-      return { response, whose: other.client.identity.id, asked: other.node, evidence: [response.question.key, other.question.key] };
+    if (other === undefined) continue;
+    const evidence = [response.question.key, other.question.key];
+    return { response, intendedIdentity: other.client.identity.id, intendedNode: other.node, evidence };
   }
   return undefined;
 }
@@ -43,13 +51,14 @@ function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedC
     const { servedBy, client, node, question: request } = response;
     if (servedBy === undefined || servedBy === client.model.id) continue;
     const other = concurrentClients(ctx).find(({ model }) => model.id === servedBy);
-    if (other !== undefined) return { response, whose: other.identity.id, asked: node, evidence: [request.key] };
+    if (other !== undefined) return { response, intendedIdentity: other.identity.id, intendedNode: node, evidence: [request.key] };
   }
   return undefined;
 }
 
 /** True if the response provably belongs to its client, by the unique word or by the provider. */
-const isOwn = ({ text, word, servedBy, client }: CompletedChat): boolean => text.includes(word) || servedBy === client.model.id;
+const belongsToItsClient = ({ text, word, servedBy, client }: CompletedChat): boolean =>
+  text.includes(word) || servedBy === client.model.id;
 
 const overlap = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
 
@@ -59,7 +68,7 @@ const anyOverlap = (responses: readonly CompletedChat[]): boolean =>
     responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlap(chat.observation, other.observation)),
   );
 
-/** Returns the result of a client's route chat if it was skipped because the cluster file does not declare the user's role. */
+/** Looks for a client whose chat was skipped because the cluster file does not declare the user's role, and returns that chat's result. */
 function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
   const chats = yield* withoutSending(ctx, (replayContext) =>
     together(
@@ -68,43 +77,48 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
       ),
     ),
   );
-  return chats.map(({ verdict: { factors: _, ...result } }) => result).find(isUndeclared);
+  // The factors (node, identity, route) describe the single chat, so they must not be copied to this test case.
+  const results = chats.map(({ verdict: { factors: _factors, ...result } }) => result);
+  return results.find(isUndeclared);
 }
 
-/** Returns the reason why the first of the concurrent chats failed, or undefined if none did. */
+/** Evaluates each client's first marked chat from the existing responses. Returns the reason for the first failure, if there is one. */
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
   const sent = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
   const results = yield* withoutSending(ctx, (replayContext) =>
     together(sent.map(({ question }) => attempt(chatResult(replayContext, question, {}, { status: 200 })))),
   );
-  return results.flatMap((one) => (one.kind === 'value' && one.value.status === 'fail' ? one.value.reason : []))[0];
+  const evaluated = results.filter((result) => result.kind === 'value').map(({ value }) => value);
+  return evaluated.find(({ status }) => status === 'fail')?.reason;
 }
 
 /** Tests that clients who send prompts to a node concurrently each get the response to their own prompt. */
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
   if (!allowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
   const responses = yield* sendConcurrentChats(ctx, node);
-  const names = namesOf(responses);
-  const controls = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);
-  const evidence = [...responses.map(({ question: request }) => request.key), ...controls];
-  const data = { identities: names, answers: responses.length };
-  if (names.length < 2) {
+  const identityIds = identityIdsOf(responses);
+  const ordinaryChatKeys = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);
+  const evidence = [...responses.map(({ question: request }) => request.key), ...ordinaryChatKeys];
+  const data = { identities: identityIds, answers: responses.length };
+  if (identityIds.length < 2) {
     const why = yield* firstFailureReason(ctx, node);
     const reason = `fewer than two identities got a response from ${node} at once${why === undefined ? '' : `: ${why}`}`;
-    return (yield* missingRoleResult(ctx, node)) ?? needMissing('two identities whose chats complete', reason, evidence, data);
+    const missingRole = yield* missingRoleResult(ctx, node);
+    return missingRole ?? needMissing('two identities whose chats complete', reason, evidence, data);
   }
   const misdelivery = misdeliveryByWord(ctx, responses) ?? misdeliveryByProvider(ctx, responses);
   if (misdelivery !== undefined) {
-    const { response, whose, asked: intendedNode } = misdelivery;
+    const { response, intendedIdentity, intendedNode } = misdelivery;
     const identity = response.client.identity.id;
-    const reason = `${node} returned to ${identity} a response to the prompt of ${whose}${intendedNode === node ? '' : ` to ${intendedNode}`}`;
-    return fail('anothers-answer', reason, misdelivery.evidence, { ...data, identity, whose, asked: intendedNode });
+    const otherNodeNote = intendedNode === node ? '' : ` to ${intendedNode}`;
+    const reason = `${node} returned to ${identity} a response to the prompt of ${intendedIdentity}${otherNodeNote}`;
+    return fail('anothers-answer', reason, misdelivery.evidence, { ...data, identity, whose: intendedIdentity, asked: intendedNode });
   }
-  const attributed = responses.filter(isOwn);
-  const attributedNames = namesOf(attributed);
+  const attributed = responses.filter(belongsToItsClient);
+  const attributedNames = identityIdsOf(attributed);
   // A response can be attributed to a client only if the model repeats the word or the response names its provider.
   if (attributedNames.length < 2) {
-    const reason = `${attributedNames.length} of ${names.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
+    const reason = `${attributedNames.length} of ${identityIds.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
     return notApplicable('not-declared', reason, evidence, { because: 'no-echo' });
   }
   if (!anyOverlap(attributed))

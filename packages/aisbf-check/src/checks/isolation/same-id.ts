@@ -5,20 +5,23 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { sqlRequest } from '../probes/sql.js';
 
+// Rotations and autoselects are named groups of models. Users can define their own, with the same id as a global one. Nodes cache responses
+// by that id alone (see section docs/internals/aisbf 5.3), so such a user may get the responses of other clients.
+
 /** A route that uses a global rotation or autoselect, which the nodes' configuration files define. */
 export interface GlobalRoute {
   readonly route: Route;
   readonly model: Exclude<ModelRef, { readonly kind: 'provider' }>;
 }
 
-/** Returns all such routes. Nodes cache their responses by the bare id, without the user (docs/internals/aisbf 5.3). */
+/** Returns the declared routes that use a global rotation or autoselect. */
 export const globalRoutesOf = (ctx: CheckContext): readonly GlobalRoute[] =>
   ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];
   });
 
-/** Returns the query for users with a rotation or autoselect of this id. It bypasses the nodes, which would cache the users' configuration. */
+/** Builds the SQL query for users with a rotation or autoselect of this id. Nodes are not asked, as they would cache the users' configuration. */
 export const tenantsRequest = (id: string): SqlRequest =>
   sqlRequest({
     title: `users with a rotation or autoselect ${id}`,

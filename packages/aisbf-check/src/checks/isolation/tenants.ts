@@ -15,6 +15,9 @@ import { sendChat } from '../scenarios/send-chat.js';
 import type { IsolationKind } from './kind.js';
 import { type GlobalRoute, globalRoutesOf, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
 
+// Tests for a cache leak between users. Rotations and autoselects are named groups of models. A "tenant" is a user whose own rotation or
+// autoselect has the same id as a global one, so that both may share entries in the response cache.
+
 /** Returns why routes with equal ids cannot be tested, or undefined if they can. */
 export function whyNoTenantCases(ctx: CheckContext): string | undefined {
   if (ctx.cluster.mysql === undefined) return `needs MySQL to find users whose routes have the same id; ${declarationHint('mysql')}`;
@@ -22,15 +25,22 @@ export function whyNoTenantCases(ctx: CheckContext): string | undefined {
   return globalRoutesOf(ctx).length === 0 ? `needs a route to a rotation or autoselect; ${declarationHint('routes')}` : undefined;
 }
 
+/** An allowance for the direct chats that test each provider of a route before the route itself is called. */
+const MAX_PROVIDER_CHATS = 16;
+/** An allowance for the requests that are no chats, such as the query for tenants. */
+const MAX_READS = 8;
+
+/** Returns the maximum cost for one route. Each identity may send an original chat and a tenant's chat. */
 export function tenantsCost(ctx: CheckContext): Cost {
-  const chats = allowed(ctx, 'spends') ? 16 + 2 * ctx.cluster.identities.length : 0;
-  return { requests: 8 + chats, completions: chats };
+  const chats = allowed(ctx, 'spends') ? MAX_PROVIDER_CHATS + 2 * ctx.cluster.identities.length : 0;
+  return { requests: MAX_READS + chats, completions: chats };
 }
 
+/** A chat over the global route. It puts the response into the cache that the tenant must not get. */
 interface OriginalChat {
   readonly node: string;
   readonly identity: Identity;
-  readonly question: HttpRequest;
+  readonly request: HttpRequest;
   readonly completion: Completion;
 }
 
@@ -41,8 +51,9 @@ function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, exclude
   for (const { id: node } of probedNodes(ctx.cluster)) {
     for (const identity of others) {
       const sent = yield* attempt(sendChat(ctx, toNode(node), { identity, model }));
-      const completion = sent.kind === 'value' ? yield* completionOf(sent.value) : undefined;
-      if (sent.kind === 'value' && completion !== undefined) return { node, identity, question: sent.value, completion };
+      if (sent.kind !== 'value') continue;
+      const completion = yield* completionOf(sent.value);
+      if (completion !== undefined) return { node, identity, request: sent.value, completion };
     }
   }
   return undefined;
@@ -64,17 +75,18 @@ function tenantChatRequest(
   return chatRequest(ctx, { to, identity, model: { kind, id: model.id }, providers: [], prompt });
 }
 
+/** True if this AISBF release has the known defect that a user's own rotation or autoselect fails before it calls a provider. */
 const reachesNoProvider = (ctx: CheckContext, { kind }: Tenant): boolean =>
   ctx.contract.quirks.has(kind === 'user-rotation' ? 'user-rotation-fails' : 'user-autoselect-fails');
 
 /** Tests whether one user (the tenant) gets the cached response of another identity from the global route with the same id. */
-function* judgeTenant(ctx: CheckContext, subject: GlobalRoute, tenant: Tenant): Judging<TestResult<IsolationKind>> {
-  const { route, model } = subject;
+function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenant): Judging<TestResult<IsolationKind>> {
+  const { route, model } = globalRoute;
   const { id } = model;
   const { username, kind } = tenant;
   const queryEvidence = [tenantsRequest(id).key];
   const data = { id, username, kind };
-  const identity = ctx.cluster.identities.find((one) => one.kind === 'user' && one.username === username);
+  const identity = ctx.cluster.identities.find((candidate) => candidate.kind === 'user' && candidate.username === username);
   if (identity === undefined)
     return unknown(
       'inconclusive',
@@ -89,15 +101,17 @@ function* judgeTenant(ctx: CheckContext, subject: GlobalRoute, tenant: Tenant): 
       queryEvidence,
       data,
     );
-  const original = yield* originalChat(ctx, subject, identity);
+  const original = yield* originalChat(ctx, globalRoute, identity);
   if (original === undefined) return needMissing('a completion', `no node completed ${route.id} for another identity`, queryEvidence, data);
   const request = tenantChatRequest(ctx, model, tenant, identity, original);
   if (request === undefined)
     return needMissing('a way', `the contract has no endpoint for it that ${identity.id} may call`, queryEvidence, data);
-  const evidence = [request.key, original.question.key, ...queryEvidence];
-  const tenantResponse = (yield* answered(request)).reading.meaning;
+  const evidence = [request.key, original.request.key, ...queryEvidence];
+  const { reading: interpretation } = yield* answered(request);
+  const tenantResponse = interpretation.meaning;
   const { completion } = original;
-  if (tenantResponse.code === 'completed' && tenantResponse.completionId === completion.id && tenantResponse.text === completion.text) {
+  const isSameCompletion = tenantResponse.completionId === completion.id && tenantResponse.text === completion.text;
+  if (tenantResponse.code === 'completed' && isSameCompletion) {
     const reason = `${identity.id} gets the response of ${original.identity.id} over ${route.id}: both ids are ${id}`;
     return fail('anothers-answer', reason, evidence, data);
   }
@@ -111,10 +125,10 @@ function* judgeTenant(ctx: CheckContext, subject: GlobalRoute, tenant: Tenant): 
 }
 
 /** Tests whether users whose rotation or autoselect has the same id as a global route get the responses of other clients. */
-export function* judgeTenants(ctx: CheckContext, route: string | undefined): Judging<TestResult<IsolationKind>> {
-  const subject = globalRoutesOf(ctx).find((one) => one.route.id === route);
-  if (subject === undefined) return needMissing('a route', `${route} does not use a rotation or autoselect`);
-  const { id } = subject.model;
+export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): Judging<TestResult<IsolationKind>> {
+  const globalRoute = globalRoutesOf(ctx).find((candidate) => candidate.route.id === routeId);
+  if (globalRoute === undefined) return needMissing('a route', `${routeId} does not use a rotation or autoselect`);
+  const { id } = globalRoute.model;
   const { question: request, outcome } = yield* observe(tenantsRequest(id));
   const evidence = [request.key];
   const noResponse = withoutResponse(request, outcome);
@@ -125,7 +139,8 @@ export function* judgeTenants(ctx: CheckContext, route: string | undefined): Jud
   if (tenants.length === 0) return pass(`no user has a rotation or autoselect of the id ${id}`, evidence, { id });
   if (!allowed(ctx, 'spends'))
     return spendsNotAllowed(`${tenants.length} users have a rotation or autoselect ${id}, what they are served is shown by a completion`);
-  const judged = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, subject, tenant))));
-  const results = judged.map((one): TestResult<IsolationKind> => (one.kind === 'value' ? one.value : one.verdict));
+  const attempts = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, globalRoute, tenant))));
+  // An attempt that ended early holds its test result in `verdict`.
+  const results = attempts.map((tried): TestResult<IsolationKind> => (tried.kind === 'value' ? tried.value : tried.verdict));
   return worst(results) ?? needMissing('a user', 'no user was judged');
 }

@@ -7,6 +7,7 @@ import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { columnsRequest, missingColumns } from '../scenarios/columns.js';
 
+/** The result code and data of the `migration-level` check. */
 export interface MigrationLevelKind {
   readonly code: 'schema-incomplete';
   readonly data: {
@@ -20,6 +21,7 @@ export interface MigrationLevelKind {
 
 const CHECK = 'migration-level';
 
+/** Tests that one table has all required columns. */
 function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<MigrationLevelKind>> {
   const { question: request, outcome } = yield* observe(columnsRequest(ctx));
   const evidence = [request.key];
@@ -27,12 +29,13 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
   if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query for columns returned no rows', evidence, { because: 'foreign-answer' });
-  const rows = outcome.answer.rows.filter(({ t }) => String(t).toLowerCase() === table);
-  const present = new Set(rows.map(({ c }) => String(c).toLowerCase()));
-  const found = yield* missingColumns(ctx, undefined);
-  const hidden = found?.hidden.find((one) => one.table === table);
-  if (hidden !== undefined) return hidden.verdict;
-  const missing = found?.columns[table] ?? [];
+  const rows = outcome.answer.rows.filter(({ t: tableName }) => String(tableName).toLowerCase() === table);
+  const present = new Set(rows.map(({ c: columnName }) => String(columnName).toLowerCase()));
+  const gaps = yield* missingColumns(ctx, undefined);
+  // A table that the MySQL account may not read cannot be evaluated, and already has a result that says so.
+  const unreadable = gaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
+  if (unreadable !== undefined) return unreadable.verdict;
+  const missing = gaps?.columns[table] ?? [];
   const fingerprint = digest([...present].toSorted());
   const { release, requiredColumns } = ctx.contract;
   if (missing.length === 0)
@@ -55,8 +58,10 @@ export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
     if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
     return Object.keys(ctx.contract.requiredColumns).length === 0 ? 'the contract names no columns' : undefined;
   },
-  needs: () => [[]],
-  cells: (ctx) => Object.keys(ctx.contract.requiredColumns).map((part) => ({ check: CHECK, part })),
+  needs: () => [[]], // The check only reads, so it needs no permission.
+  // There is one test case for each table, with the table's name as its `part`.
+  cells: (ctx) => Object.keys(ctx.contract.requiredColumns).map((table) => ({ check: CHECK, part: table })),
+  // One query lists the columns, and a second one may test whether unlisted columns are missing or only unreadable.
   worstCase: () => ({ requests: 2, completions: 0 }),
-  judge: ({ part = '' }, ctx) => judgeTable(ctx, part),
+  judge: ({ part: table = '' }, ctx) => judgeTable(ctx, table),
 });

@@ -16,14 +16,15 @@ const CHECK = 'node-health';
 const CONNECTIONS = 'connections';
 const STEADY = 'steady';
 
+/** The endpoint that shows a node's health, and the tokens to try on it. */
 interface HealthProbe {
   readonly endpoint: NodeHealthKind['data']['endpoint'];
   readonly bearers: readonly Bearer[];
 }
 
-/** Chooses the endpoint and tokens for the health probe. If it needs a global token and none is declared, `GET /` is used instead. */
+/** Chooses the endpoint and tokens. If the health endpoint needs a global token and none is declared, `GET /` is used instead. */
 function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
-  // With this quirk a proxy in front of the nodes serves the health endpoint, whatever the state of the nodes.
+  // With this quirk a proxy serves the health endpoint whatever the state of the nodes, so the version endpoint is used instead.
   const isServedByProxy = contract.quirks.has(HEALTH_OPEN);
   if (contract.endpoints.health.auth === 'open' && !isServedByProxy) return { endpoint: 'health', bearers: [asNobody] };
   const globals = globalIdentities(cluster);
@@ -31,12 +32,13 @@ function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
   return { endpoint: isServedByProxy ? 'version' : 'health', bearers: globals.map(({ id }) => asIdentity(id)) };
 }
 
+/** Passes if the node responds correctly to at least one of the tokens. */
 function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const { endpoint, bearers } = healthProbeOf(ctx);
   const { path } = ctx.contract.endpoints[endpoint];
   const requests = bearers.map((bearer) => getRequest(ctx, { to: toNode(node), bearer, path }));
   const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, endpoint))));
-  const success = attempts.find((one) => one.kind === 'value');
+  const success = attempts.find((tried) => tried.kind === 'value');
   if (success === undefined) return worstOf(attempts) ?? needMissing('a way to ask for health', 'no identity can request health');
   const fallbackNote = endpoint === 'root' ? '; no global identity is declared, so its public root was requested instead of health' : '';
   return pass(`${node} responds to ${path} as its contract says${fallbackNote}`, success.value.evidence, { endpoint });
@@ -53,7 +55,8 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]],
+  needs: () => [[]], // The check needs no permission.
+  // These are the test cases. The one without a `part` tests the health endpoint.
   cells: (ctx) =>
     probedNodes(ctx.cluster).flatMap(({ id }) => [
       { check: CHECK, node: id },

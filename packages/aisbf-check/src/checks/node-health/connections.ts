@@ -7,17 +7,18 @@ import { bodyOf } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import type { NodeHealthKind } from './kind.js';
 
-/** Tests that the node serves each of several requests on new connections. */
+/** Tests that the node serves each of several `GET /` requests, all on new connections. */
 export function* judgeConnections(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const requests = connectionRequests(ctx, node);
   const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, 'root'))));
-  const failures = attempts.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : []));
+  // An attempt ends early if the request fails, and then holds the test result in `verdict`.
+  const failures = attempts.filter((tried) => tried.kind === 'ended').map(({ verdict }) => verdict);
   const lost = failures.filter(({ code }) => code === 'no-answer');
-  const [first] = lost;
-  if (first !== undefined) {
+  const [firstLost] = lost;
+  if (firstLost !== undefined) {
     const reason = `${lost.length} of ${requests.length} new connections to ${node} were lost`;
-    const evidence = lost.flatMap((one) => one.evidence);
-    return fail('no-answer', reason, evidence, { ...first.data, lost: lost.length, of: requests.length });
+    const evidence = lost.flatMap((result) => result.evidence);
+    return fail('no-answer', reason, evidence, { ...firstLost.data, lost: lost.length, of: requests.length });
   }
   const failure = worst(failures);
   if (failure !== undefined) return failure;

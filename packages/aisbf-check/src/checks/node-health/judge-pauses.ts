@@ -12,7 +12,10 @@ import type { NodeHealthKind } from './kind.js';
 import { nodeExchanges } from './traffic.js';
 import { watchNode } from './watch.js';
 
-/** This many other nodes are enough as controls. */
+// Detects a node that stalls briefly. The suspect is polled side by side with healthy nodes, the "controls", to rule out that this machine
+// or its network causes the delays.
+
+/** At most this many healthy nodes are used as controls. */
 export const MAX_PAUSE_CONTROLS = 2;
 /** A node that seems to pause is watched together with the controls for at most this many rounds (about 15 s). */
 const MAX_ROUNDS = 60;
@@ -24,6 +27,7 @@ const ROUND_INTERVAL_MS = 250;
 /** Watching stops after this many rounds (6 s) without a pause. */
 const MAX_QUIET_ROUNDS = 24;
 
+/** Builds the `GET /` requests that one node gets in one round, each on a new connection. */
 const roundRequests = (ctx: CheckContext, node: string, round: number): readonly HttpRequest[] =>
   Array.from({ length: REQUESTS_PER_ROUND }, (_, nth) =>
     getRequest(ctx, {
@@ -52,33 +56,49 @@ function p90Ms(exchanges: readonly Exchange[]): number {
   return times[Math.floor(0.9 * times.length)] ?? 0;
 }
 
-/** Finds the pauses of the first node compared with the others. It uses `GET /`, which only the node itself or its link can delay. */
-function pausesIn({ contract }: CheckContext, sent: readonly (readonly Exchange[])[]) {
+/**
+ * Compares the suspect's pauses with those of the controls. It uses `GET /`, which only the node itself or its link can delay.
+ * @param trafficPerNode the requests to the suspect, followed by those to each control
+ */
+function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (readonly Exchange[])[]) {
   const isRoot = ({ request, http }: Exchange): boolean => http !== undefined && request.path === contract.endpoints.root.path;
-  const [suspect = [], ...controls] = sent.map((one) => one.filter(isRoot));
-  const pauses = pausesOf(suspect, controls.flat());
-  return { ...pauses, of: suspect.length, exceedsJitter: pauses.longestMs >= 2 * p90Ms(controls.flat()) };
+  const [suspect = [], ...controls] = trafficPerNode.map((exchanges) => exchanges.filter(isRoot));
+  const {
+    moments: pauseCount,
+    elsewhere: controlPauseCount,
+    standsOut: pausesMoreOften,
+    late,
+    longestMs,
+  } = pausesOf(suspect, controls.flat());
+  // If the controls are often nearly as late, chance decides which node crosses the threshold for a pause.
+  const exceedsJitter = longestMs >= 2 * p90Ms(controls.flat());
+  return { pauseCount, controlPauseCount, pausesMoreOften, late, longestMs, responseCount: suspect.length, exceedsJitter };
 }
 
-/** Polls the nodes side by side until the first one has paused often enough, or has not paused for a while. */
+/** Polls the suspect (the first node) and the controls until it is clear which pauses more often, or the suspect stops pausing. */
 function* watchWithControls(
   ctx: CheckContext,
   nodes: readonly string[],
   earlierTraffic: EarlierTraffic,
-): Judging<ReturnType<typeof pausesIn>> {
-  let sent = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
-  let [pauseCount, lastPauseRound] = [0, 0];
+): Judging<ReturnType<typeof comparePauses>> {
+  let trafficPerNode = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
+  let knownPauseCount = 0;
+  let lastPauseRound = 0;
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
-    const { moments, elsewhere, standsOut } = pausesIn(ctx, sent);
-    if (moments > pauseCount) [pauseCount, lastPauseRound] = [moments, round];
-    if (standsOut || elsewhere > moments || round - lastPauseRound >= MAX_QUIET_ROUNDS) break;
+    const { pauseCount, controlPauseCount, pausesMoreOften } = comparePauses(ctx, trafficPerNode);
+    if (pauseCount > knownPauseCount) {
+      knownPauseCount = pauseCount;
+      lastPauseRound = round;
+    }
+    const isDecided = pausesMoreOften || controlPauseCount > pauseCount;
+    if (isDecided || round - lastPauseRound >= MAX_QUIET_ROUNDS) break;
     const observations = yield* observeAll(nodes.flatMap((node) => roundRequests(ctx, node, round)));
-    sent = sent.map((exchanges, index) => [
-      ...exchanges,
-      ...nodeExchanges(observations.slice(index * REQUESTS_PER_ROUND, (index + 1) * REQUESTS_PER_ROUND)),
-    ]);
+    trafficPerNode = trafficPerNode.map((exchanges, index) => {
+      const observationsOfNode = observations.slice(index * REQUESTS_PER_ROUND, (index + 1) * REQUESTS_PER_ROUND);
+      return [...exchanges, ...nodeExchanges(observationsOfNode)];
+    });
   }
-  return pausesIn(ctx, sent);
+  return comparePauses(ctx, trafficPerNode);
 }
 
 /**
@@ -96,20 +116,19 @@ export function* judgePauses(
   const exchanges = yield* watchNode(ctx, node, earlierTraffic(node));
   if (controls.length === 0) return undefined;
   const controlTraffic = controls.map(earlierTraffic);
+  // Delays with another explanation, such as waiting behind this run's own requests, are left out.
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
   if (!seemsToPause(undisturbed(unqueued, controlTraffic.flat()))) return undefined;
-  const { moments, of, late, longestMs, elsewhere, standsOut, exceedsJitter } = yield* watchWithControls(
-    ctx,
-    [node, ...controls],
-    earlierTraffic,
-  );
-  // If all nodes are often nearly that late, chance decides which of them crosses the threshold.
-  if (!standsOut || !exceedsJitter) return undefined;
-  const reason = `${node} was late ${moments} times in ${of} responses, by up to ${longestMs} ms; other nodes ${elsewhere} times`;
-  return fail(
-    'pauses',
-    reason,
-    late.map(({ request }) => request.key),
-    { lost: moments, of, delay: 'pauses', ms: longestMs, elsewhere },
-  );
+  const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
+  if (!comparison.pausesMoreOften || !comparison.exceedsJitter) return undefined;
+  const { pauseCount, controlPauseCount, responseCount, late, longestMs } = comparison;
+  const reason = `${node} was late ${pauseCount} times in ${responseCount} responses, by up to ${longestMs} ms; other nodes ${controlPauseCount} times`;
+  const evidence = late.map(({ request }) => request.key);
+  return fail('pauses', reason, evidence, {
+    lost: pauseCount,
+    of: responseCount,
+    delay: 'pauses',
+    ms: longestMs,
+    elsewhere: controlPauseCount,
+  });
 }

@@ -1,7 +1,7 @@
 import type { PatternName } from '../../model/pattern-name.js';
 import type { DeliveryKind } from '../scenarios/delivery.js';
 
-/** The factor that determines which requests to a node fail. */
+/** What determines which requests to a node fail. */
 export type FailurePattern =
   /* Time: the node goes down and comes back. */
   | 'outages'
@@ -19,15 +19,18 @@ export type DiffersIn = 'database' | 'configuration' | 'errors';
 export interface NodeHealthKind {
   /** `too-slow` means that all responses were slow, `pauses` that the node stalled at times, and `delayed` that one kind of read was late. */
   readonly code: 'too-slow' | 'pauses' | 'delayed' | DeliveryKind['code'];
+  /** A result sets only the fields that apply to it. */
   readonly data: {
-    /** The requested endpoint. `root` replaces `health` if no declared identity may request that. */
+    /** The requested endpoint. `root` is used if no declared identity may request `health`. */
     readonly endpoint: 'health' | 'version' | 'root';
-    /** `lost` out of `of` requests failed. The `connections` test case counts new connections. */
+    /** The number of failed requests, or of failed connections in the `connections` test case. */
     readonly lost: number;
+    /** The total number of those requests or connections. */
     readonly of: number;
     readonly pattern: FailurePattern;
-    /** The pattern of the late responses, and the stores that the late request needs. */
+    /** The pattern of the late responses. */
     readonly delay: PatternName;
+    /** The stores (MySQL, Redis) that the late request depends on. */
     readonly needs: readonly string[];
     readonly differsIn: DiffersIn;
     /** The minimum number of outages, and whether the node was back at the end of the run. */

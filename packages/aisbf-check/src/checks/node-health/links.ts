@@ -16,37 +16,46 @@ const SAME_WAIT_TOLERANCE_MS = 150;
 
 const providerOf = ({ request }: Exchange): string | undefined => request.factors.provider;
 
-/** True if chats with different providers were late only on this node and ended together, so they waited for a common dependency. */
-function haveChatsWaited(exchanges: readonly Exchange[], others: readonly Exchange[]): boolean {
-  const isLate = (chat: Exchange): boolean =>
-    lateAlone(
-      [chat],
-      others.filter((other) => providerOf(other) === providerOf(chat)),
-      PAUSE_MS,
-    ).length > 0;
-  const late = exchanges.filter((one) => providerOf(one) !== undefined && one.tookMs >= PAUSE_MS && isLate(one));
-  return late.some((one) =>
-    late.some((other) => providerOf(other) !== providerOf(one) && Math.abs(other.toMs - one.toMs) < SAME_WAIT_TOLERANCE_MS),
-  );
+/**
+ * True if chats with different providers were late only on this node and ended together. Such chats waited for a common dependency rather
+ * than for their providers.
+ */
+function chatsWaitedForSameDependency(exchanges: readonly Exchange[], otherNodesExchanges: readonly Exchange[]): boolean {
+  const isLateOnlyHere = (chat: Exchange): boolean => {
+    const sameProviderChats = otherNodesExchanges.filter((other) => providerOf(other) === providerOf(chat));
+    return lateAlone([chat], sameProviderChats, PAUSE_MS).length > 0;
+  };
+  const chats = exchanges.filter((exchange) => providerOf(exchange) !== undefined);
+  const lateChats = chats.filter((chat) => chat.tookMs >= PAUSE_MS && isLateOnlyHere(chat));
+  const endTogether = (a: Exchange, b: Exchange): boolean => Math.abs(a.toMs - b.toMs) < SAME_WAIT_TOLERANCE_MS;
+  return lateChats.some((chat) => lateChats.some((other) => providerOf(other) !== providerOf(chat) && endTogether(chat, other)));
+}
+
+/** Returns a read that was late only on this node. If only chats were late, it returns a read that needs Redis, as chats do. */
+function findSuspectRead(exchanges: readonly Exchange[], otherNodesExchanges: readonly Exchange[]) {
+  const lateRead = lateReadIn(exchanges, otherNodesExchanges);
+  if (lateRead !== undefined) return lateRead;
+  return chatsWaitedForSameDependency(exchanges, otherNodesExchanges) ? cacheReadIn(exchanges) : undefined;
 }
 
 /** Tests whether a node is late on one kind of read that other nodes serve in time, as when its link to MySQL or Redis is slow. */
 export function* judgeLinks(
   ctx: CheckContext,
   node: string,
-  others: readonly string[],
+  otherNodes: readonly string[],
   earlierTraffic: (node: string) => readonly Exchange[],
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  const unqueued = withoutQueuedRequests(ctx, earlierTraffic(node), others.map(earlierTraffic));
+  const unqueued = withoutQueuedRequests(ctx, earlierTraffic(node), otherNodes.map(earlierTraffic));
+  // `GET /` needs neither MySQL nor Redis, so it says nothing about the links to them.
   const exchanges = unqueued.filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
-  const controlExchanges = others.flatMap(earlierTraffic);
-  const lateRead =
-    lateReadIn(exchanges, controlExchanges) ?? (haveChatsWaited(exchanges, controlExchanges) ? cacheReadIn(exchanges) : undefined);
-  const delay = lateRead && (yield* repeatLate(ctx, lateRead, others.map(toNode), delayPatternOf));
-  if (lateRead === undefined || delay === undefined) return undefined;
-  const { request } = lateRead;
-  const needs = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
+  const suspectRead = findSuspectRead(exchanges, otherNodes.flatMap(earlierTraffic));
+  if (suspectRead === undefined) return undefined;
+  // The read is repeated on this node and on the others, to confirm the delay and find its pattern.
+  const delay = yield* repeatLate(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
+  if (delay === undefined) return undefined;
+  const { request } = suspectRead;
+  const neededStores = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
   const evidence = delay.late.map(({ key }) => key);
-  const reason = `${request.method} ${request.path} on ${node}, compared with ${others.join(' and ')}: ${delay.detail}`;
-  return fail('delayed', reason, evidence, { delay: delay.pattern, ms: delay.ms, needs });
+  const reason = `${request.method} ${request.path} on ${node}, compared with ${otherNodes.join(' and ')}: ${delay.detail}`;
+  return fail('delayed', reason, evidence, { delay: delay.pattern, ms: delay.ms, needs: neededStores });
 }

@@ -4,40 +4,54 @@ import { countFailureStreaks, countOutages } from '../../patterns/outages.js';
 import { sampleOf } from '../../patterns/sample.js';
 import { isDecidedByKind } from './traffic.js';
 
+// Finds the periods in which a node was down. An exchange is a request with its outcome: `http` holds the response, and `lost` the class of
+// the network error if there was none.
+
 /** These errors mean that no process accepted the connection, or that the process died while it was open. */
 const CONNECTION_FAILURES: readonly (string | undefined)[] = ['refused', 'reset', 'closed', 'connect-timeout', 'unreachable'];
 
-/** Failures that are scattered over this many separate runs of requests are not outages. */
-const MIN_SCATTERED_RUNS = 4;
+/** Failures that are scattered over this many separate streaks are not outages. */
+const MIN_SCATTERED_STREAKS = 4;
 
 export interface Outages {
+  /** The requests that failed while the node was down. */
   readonly lost: readonly Exchange[];
-  /** The total number of requests. `lost` holds those that failed. */
+  /** The total number of requests. */
   readonly of: number;
+  /** The number of separate outages. */
   readonly outages: number;
+  /** True if the node served the last request. */
   readonly isBack: boolean;
 }
 
 /** True for the error page of a proxy that could not connect to the node either. */
-const isGatewayPage = ({ reading }: Exchange): boolean => [502, 503, 504].includes(reading.status ?? 0) && reading.isFromGateway;
+const isGatewayPage = ({ reading: response }: Exchange): boolean =>
+  [502, 503, 504].includes(response.status ?? 0) && response.isFromGateway;
 
-const isDown = (sent: Exchange): boolean => CONNECTION_FAILURES.includes(sent.lost) || isGatewayPage(sent);
+const isDown = (exchange: Exchange): boolean => CONNECTION_FAILURES.includes(exchange.lost) || isGatewayPage(exchange);
 
-const isServed = (sent: Exchange): boolean => sent.http !== undefined && !isDown(sent);
+const isServed = (exchange: Exchange): boolean => exchange.http !== undefined && !isDown(exchange);
 
+/** Converts the requests that were served or found the node down to a time series of successes and failures. */
 const samplesOf = (exchanges: readonly Exchange[]) =>
-  exchanges.flatMap((sent) => (isDown(sent) || isServed(sent) ? sampleOf(sent, isDown(sent)) : []));
+  exchanges.filter((exchange) => isDown(exchange) || isServed(exchange)).map((exchange) => sampleOf(exchange, isDown(exchange)));
+
+/** True if the node both served requests and seemed down, and the failures are not limited to certain kinds of request. */
+const mayHaveOutages = (exchanges: readonly Exchange[]): boolean =>
+  exchanges.some(isDown) && exchanges.some(isServed) && !isDecidedByKind(exchanges, isDown);
 
 /**
  * True if more requests could clarify the node's behaviour: it was down, and outages are neither proven nor ruled out, or it has not come
  * back yet. A single reset connection is not enough.
  */
 export function isUnsettled(exchanges: readonly Exchange[]): boolean {
-  const lost = exchanges.filter(isDown);
-  if (lost.length === 0 || !exchanges.some(isServed) || isDecidedByKind(exchanges, isDown)) return false;
-  if (lost.length === 1 && lost[0]?.lost !== 'refused') return false;
-  const known = outagesOf(exchanges);
-  return known === undefined ? countFailureStreaks(samplesOf(exchanges)) < MIN_SCATTERED_RUNS : !known.isBack;
+  if (!mayHaveOutages(exchanges)) return false;
+  const failures = exchanges.filter(isDown);
+  const isSingleGlitch = failures.length === 1 && failures[0]?.lost !== 'refused';
+  if (isSingleGlitch) return false;
+  const provenOutages = outagesOf(exchanges);
+  if (provenOutages !== undefined) return !provenOutages.isBack;
+  return countFailureStreaks(samplesOf(exchanges)) < MIN_SCATTERED_STREAKS;
 }
 
 /**
@@ -45,10 +59,9 @@ export function isUnsettled(exchanges: readonly Exchange[]): boolean {
  * connections among others that it serves, whereas a restarting node loses all of them for a while.
  */
 export function outagesOf(exchanges: readonly Exchange[]): Outages | undefined {
-  const lost = exchanges.filter(isDown);
-  const successes = exchanges.filter(isServed);
-  if (lost.length === 0 || successes.length === 0 || isDecidedByKind(exchanges, isDown)) return undefined;
+  if (!mayHaveOutages(exchanges)) return undefined;
   const samples = samplesOf(exchanges);
-  if (!['outages', 'stopped'].includes(failurePatternOf(samples)?.pattern ?? '')) return undefined;
-  return { lost, of: exchanges.length, outages: countOutages(samples), isBack: samples.at(-1)?.failed === false };
+  const pattern = failurePatternOf(samples)?.pattern;
+  if (pattern !== 'outages' && pattern !== 'stopped') return undefined;
+  return { lost: exchanges.filter(isDown), of: exchanges.length, outages: countOutages(samples), isBack: samples.at(-1)?.failed === false };
 }

@@ -12,47 +12,47 @@ import { nodeExchanges } from './traffic.js';
 type Result = TestResult<NodeHealthKind>;
 type Traffic = ReadonlyMap<string, readonly Exchange[]>;
 
+/** A node that seems slow gets this many further requests as confirmation. */
 export const SPEED_REQUESTS = 2;
 
 /** Chats are excluded, because their duration depends on the provider. */
 const isTimed = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
 
-function slowResult(node: string, exchanges: readonly Exchange[], byNode: Traffic): Result | undefined {
+/** Returns a failure if even the node's quickest response is slow compared with the other nodes. */
+function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode: Traffic): Result | undefined {
   const responses = exchanges.filter(isTimed);
   const onNewConnections = responses.filter(({ request }) => request.fresh);
   // This early exit avoids scanning the traffic of all other nodes for each node of a large cluster.
   if (onNewConnections.some(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
-  const others = [...byNode].flatMap(([other, sent]) => (other === node ? [] : sent.filter(isTimed)));
+  const others = [...trafficByNode].filter(([nodeId]) => nodeId !== node).flatMap(([, traffic]) => traffic.filter(isTimed));
   // First all reads are compared, and then only new connections, because connecting may be the only slow step.
   const reads = responses.filter(({ request }) => request.method === 'GET');
   const othersOnNewConnections = others.filter(({ request }) => request.fresh);
   const generalSlowness = slownessOf(reads, others);
   const slowness = generalSlowness ?? slownessOf(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
-  const { quickest, of, ms, othersMs } = slowness;
-  const scopeText = generalSlowness === undefined ? ' on new connections' : '';
-  const reason = `the quickest of ${of} responses of ${node}${scopeText} took ${ms} ms; another node responds within ${othersMs} ms`;
-  const data = {
-    ms,
-    othersMs,
-    failed: of,
-    of,
-    ...(generalSlowness === undefined ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {}),
-  };
-  return fail(
-    'too-slow',
-    reason,
-    quickest.map(({ request }) => request.key),
-    data,
-  );
+  const { quickest, of: responseCount, ms, othersMs } = slowness;
+  const isOnlySlowToConnect = generalSlowness === undefined;
+  const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
+  const reason = `the quickest of ${responseCount} responses of ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
+  const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
+  const data = { ms, othersMs, failed: responseCount, of: responseCount, ...connectionData };
+  const evidence = quickest.map(({ request }) => request.key);
+  return fail('too-slow', reason, evidence, data);
 }
 
 /** Tests whether a node delays every response, or the first on each connection. A suspect is probed again after the run's main load. */
-export function* judgeSpeed(ctx: CheckContext, node: string, exchanges: readonly Exchange[], byNode: Traffic): Judging<Result | undefined> {
-  if (slowResult(node, exchanges, byNode) === undefined) return undefined;
+export function* judgeSpeed(
+  ctx: CheckContext,
+  node: string,
+  exchanges: readonly Exchange[],
+  trafficByNode: Traffic,
+): Judging<Result | undefined> {
+  if (slowResult(node, exchanges, trafficByNode) === undefined) return undefined;
   const { path } = ctx.contract.endpoints.root;
   const confirmations = Array.from({ length: SPEED_REQUESTS }, (_, nth) =>
     getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true }),
   );
-  return slowResult(node, [...exchanges, ...nodeExchanges(yield* observeAll(confirmations))], byNode);
+  const observations = yield* observeAll(confirmations);
+  return slowResult(node, [...exchanges, ...nodeExchanges(observations)], trafficByNode);
 }

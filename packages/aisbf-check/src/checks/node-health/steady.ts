@@ -26,14 +26,21 @@ import { slowTransferOf } from './transfer.js';
 import { watchNode, watchRequests } from './watch.js';
 import { findWorkerDisagreement, hasErrors } from './workers.js';
 
-/** With 12 connections, a bad worker that takes 1 connection in 8 is missed in 20% of runs. */
+// The `steady` test case of the check `node-health`: a node must treat identical requests alike. Each `judge...` helper looks for one
+// failure pattern in the node's exchanges (requests with their outcomes), and returns a failed result or undefined.
+
+/** A node's worker processes are sampled with this many connections. A bad worker that takes 1 in 8 is then missed in 20% of runs. */
 export const WORKER_CONNECTIONS = 12;
+/** The number of further long responses that confirm a suspicion. */
 const LONG_RESPONSES = 2;
 
 type Result = TestResult<NodeHealthKind>;
 
-/** Returns token lookups on separate connections, to reach different workers. They are sent late, because rate limiters count their 400s. */
-function lookups(ctx: CheckContext, node: string): readonly HttpRequest[] {
+/**
+ * Builds requests that make the node look up a user's token, on separate connections to reach different workers. They are sent after the
+ * chats, because a node responds to them with 400, which rate limiters count.
+ */
+function tokenLookupRequests(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const [user] = userIdentities(ctx.cluster);
   if (user?.username === undefined) return [];
   const { path } = ctx.contract.userProbe(user.username);
@@ -54,28 +61,31 @@ function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest
 const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
 
-/** Waits for all other checks and indexes their traffic. The test cases of all nodes share the result. */
+/** Waits for all other checks and indexes their traffic. The cache key is constant, so the test cases of all nodes share the result. */
 const runTraffic = shared(
   () => '',
   function* (ctx, _: undefined) {
     const observations = [...(yield* afterAll()).all()];
     const byNode = trafficOf(observations);
-    // `failing` holds the nodes on which identical requests fail intermittently with a server error.
-    const failing = new Set([...byNode].flatMap(([node, exchanges]) => (hasErrors(exchanges) ? [node] : [])));
-    const all = [...byNode.values()].flat();
-    const direct = observations.filter(({ question }) => question.factors.entry === 'direct');
-    const series = all.some(({ http }) => (http?.status ?? 500) >= 500) ? seriesOf(direct, ctx.cluster) : [];
-    // `troubled` holds the request series with failures that are not specific to a provider.
-    const troubled = series.filter(({ site, samples }) => site[1]?.kind !== 'provider' && samples.some(({ failed }) => failed));
-    // `well` holds the nodes that responded to every request and are not failing.
-    const well = [...byNode].flatMap(([node, exchanges]) =>
-      !failing.has(node) && exchanges.every(({ http }) => http !== undefined) ? node : [],
+    const trafficEntries = [...byNode];
+    // On these nodes, identical requests fail intermittently with a server error.
+    const failingNodes = new Set(trafficEntries.filter(([, exchanges]) => hasErrors(exchanges)).map(([node]) => node));
+    const fullyResponding = trafficEntries.filter(([, exchanges]) => exchanges.every(({ http }) => http !== undefined));
+    const healthyNodes = new Set(fullyResponding.map(([node]) => node).filter((node) => !failingNodes.has(node)));
+    const allExchanges = [...byNode.values()].flat();
+    const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
+    const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
+    // A series holds the requests that passed one `site`: a component such as a node, or its link to a dependency.
+    const series = hasFailures ? seriesOf(directToNodes, ctx.cluster) : [];
+    const seriesWithFailures = series.filter(
+      ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
     );
-    return { observations, byNode, lengths: responseSizesOf(byNode.values()), failing, all, troubled, well: new Set(well) };
+    const responseSizes = responseSizesOf(byNode.values());
+    return { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures };
   },
 );
 
-const keysOf = (sent: readonly Exchange[]): readonly string[] => sent.map(({ request }) => request.key);
+const keysOf = (exchanges: readonly Exchange[]): readonly string[] => exchanges.map(({ request }) => request.key);
 
 /** Tests whether the node loses responses above a certain size. A single lost response is confirmed with more long ones. */
 function* judgeSizes(
@@ -84,13 +94,14 @@ function* judgeSizes(
   measuredSizes: ReadonlyMap<string, number>,
   exchanges: readonly Exchange[],
 ): Judging<Result | undefined> {
-  const long = longRequest(ctx, node);
-  const lengths = long === undefined ? measuredSizes : withMinimumSize(measuredSizes, long, 2 * PADDING_BYTES);
-  const needsConfirmation = stalledOf(exchanges, lengths, 1) !== undefined && stalledOf(exchanges, lengths) === undefined;
-  const stalled = stalledOf(
-    needsConfirmation ? [...exchanges, ...nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)))] : exchanges,
-    lengths,
-  );
+  const paddedRequest = longRequest(ctx, node);
+  // The response repeats the padding, so its minimum size is known even if no node delivered it.
+  const sizes = paddedRequest === undefined ? measuredSizes : withMinimumSize(measuredSizes, paddedRequest, 2 * PADDING_BYTES);
+  const minStalledForSuspicion = 1;
+  const needsConfirmation = stalledOf(exchanges, sizes, minStalledForSuspicion) !== undefined && stalledOf(exchanges, sizes) === undefined;
+  let confirmations: readonly Exchange[] = [];
+  if (needsConfirmation) confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
+  const stalled = stalledOf([...exchanges, ...confirmations], sizes);
   if (stalled === undefined) return undefined;
   const { lost, arrivedBytes, stalledBytes } = stalled;
   const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
@@ -112,7 +123,7 @@ function* judgeTransfer(
   exchanges: readonly Exchange[],
   byNode: ReadonlyMap<string, readonly Exchange[]>,
 ): Judging<Result | undefined> {
-  const others = [...byNode].flatMap(([other, sent]) => (other === node ? [] : [sent]));
+  const others = [...byNode].filter(([nodeId]) => nodeId !== node).map(([, traffic]) => traffic);
   if (slowTransferOf(exchanges, others) === undefined) return undefined;
   const confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
   const slow = slowTransferOf([...exchanges, ...confirmations], others);
@@ -122,37 +133,40 @@ function* judgeTransfer(
   return fail('too-slow', reason, keysOf(confirmations), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
 }
 
-function* judgeOutages(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<Result | undefined> {
-  const found = outagesOf(yield* watchNode(ctx, node, before));
+/** Tests whether the node went down during the run. It polls the node further if the earlier requests leave that open. */
+function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<Result | undefined> {
+  const found = outagesOf(yield* watchNode(ctx, node, earlierExchanges));
   if (found === undefined) return undefined;
-  const { lost, of, outages, isBack } = found;
+  const { lost, of: total, outages, isBack } = found;
   const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',
     pattern: 'outages',
     lost: lost.length,
-    of,
+    of: total,
     outages,
     isBack,
   });
 }
 
+/** Tests whether the node rejected requests with 503 because it was too busy. */
 function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
   const refusals = overloadRejectionsOf(exchanges);
   if (refusals === undefined) return undefined;
-  const { lost, of, limit } = refusals;
+  const { lost, of: total, limit } = refusals;
   const when = limit === 0 ? '' : ` while ${limit} or more others were in flight, and none with fewer`;
-  const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of } as const;
-  return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${of} requests${when}`, keysOf(lost), data);
+  const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of: total } as const;
+  return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${total} requests${when}`, keysOf(lost), data);
 }
 
-function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], othersFail: boolean): Result | undefined {
-  const disagreement = findWorkerDisagreement(ctx, exchanges, othersFail);
+/** Tests whether the worker processes behind the node's address respond differently. */
+function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], doOtherNodesFail: boolean): Result | undefined {
+  const disagreement = findWorkerDisagreement(ctx, exchanges, doOtherNodesFail);
   if (disagreement === undefined) return undefined;
-  const { differsIn, lost, of } = disagreement;
-  const reason = `${node} responded to ${lost.length} of ${of} requests differently than to identical ones`;
-  const data = { pattern: 'workers', differsIn, lost: lost.length, of } as const;
+  const { differsIn, lost, of: total } = disagreement;
+  const reason = `${node} responded to ${lost.length} of ${total} requests differently than to identical ones`;
+  const data = { pattern: 'workers', differsIn, lost: lost.length, of: total } as const;
   if (differsIn === 'errors') return fail('unexpected-status', reason, keysOf(lost), { ...data, status: lost[0]?.http?.status ?? 500 });
   return fail('refused', reason, keysOf(lost), { ...data, refusal: 'unknown-token' });
 }
@@ -165,44 +179,62 @@ const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probed
  * the traffic that all checks sent to the node, and reports the first pattern that it finds.
  */
 export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
-  yield* observeAll([...lookups(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
+  yield* observeAll([...tokenLookupRequests(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
   const roots = yield* together(connectionRequests(ctx, node).map((request) => attempt(bodyOf(ctx, request, 'root'))));
-  const { observations, byNode, lengths, failing, all, troubled, well } = yield* runTraffic(ctx, undefined);
+  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* runTraffic(
+    ctx,
+    undefined,
+  );
   const earlierTraffic = (nodeId: string): readonly Exchange[] => byNode.get(nodeId) ?? [];
   const exchanges = earlierTraffic(node);
-  // A node that failed some requests may be late for its own reasons, so it is not used as a control.
-  const controls = probedNodes(ctx.cluster)
-    .flatMap(({ id }) => (id !== node && well.has(id) ? id : []))
+  // Timings are compared with healthy nodes only, because a node that failed some requests may be late for its own reasons.
+  const comparisonNodes = probedNodes(ctx.cluster)
+    .map(({ id }) => id)
+    .filter((id) => id !== node && healthyNodes.has(id))
     .slice(0, MAX_PAUSE_CONTROLS);
-  const failedSeries = troubled.find(({ site: [{ kind, id }] }) => kind === 'node' && id === node);
+  const failedSeries = seriesWithFailures.find(({ site: [component] }) => component.kind === 'node' && component.id === node);
   // Nodes that block on a provider delay every request, so even minutes of watching would show nothing about this node.
-  const mayTimeReads = !severalNodesStoodStill(observations);
+  const areTimingsMeaningful = !severalNodesStoodStill(observations);
+  const doOtherNodesFail = [...failingNodes].some((id) => id !== node);
+
+  /** Looks for failures that affect any kind of request. */
   function* judgeWholeNode(): Judging<Result | undefined> {
-    return (
-      (yield* judgeOutages(ctx, node, exchanges)) ??
-      judgeOverload(node, exchanges) ??
-      judgeWorkers(ctx, node, exchanges, failing.size > (failing.has(node) ? 1 : 0)) ??
-      (yield* judgeDelivery(ctx, toNode(node))) ??
-      (well.has(node) && mayTimeReads ? yield* judgePauses(ctx, node, controls, earlierTraffic) : undefined)
-    );
+    let failure = yield* judgeOutages(ctx, node, exchanges);
+    failure ??= judgeOverload(node, exchanges);
+    failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
+    failure ??= yield* judgeDelivery(ctx, toNode(node));
+    if (healthyNodes.has(node) && areTimingsMeaningful) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
+    return failure;
   }
+  /** Looks for one kind of read that is late. A read that failed is only repeated, to give the later diagnosis more samples. */
   function* judgeSingleRead(): Judging<Result | undefined> {
-    if (failedSeries === undefined) return mayTimeReads ? yield* judgeLinks(ctx, node, controls, earlierTraffic) : undefined;
-    yield* repeatFailed(ctx, toNode(node), failedSeries.samples, all);
-    return undefined;
+    if (failedSeries !== undefined) {
+      yield* repeatFailed(ctx, toNode(node), failedSeries.samples, allExchanges);
+      return undefined;
+    }
+    if (!areTimingsMeaningful) return undefined;
+    return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic);
   }
+  /** Repeats calls for the whole cluster, which also only gives the later diagnosis more samples. */
   function* repeatClusterCalls(): Judging<undefined> {
     if (isFirstNode(ctx, node)) yield* repeatCalls(ctx, observations);
     return undefined;
   }
-  const failure =
-    (yield* judgeSizes(ctx, node, lengths, exchanges)) ??
-    ((overloadRejectionsOf(exchanges)?.limit ?? 0) > 0 ? judgeOverload(node, exchanges) : undefined) ??
-    (yield* judgeSpeed(ctx, node, exchanges, byNode)) ??
-    (yield* judgeTransfer(ctx, node, exchanges, byNode)) ??
-    (yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()])).find((one) => one !== undefined);
-  if (failure !== undefined) return failure;
-  const successfulRoot = roots.find((one) => one.kind === 'value');
+  function* findFirstFailure(): Judging<Result | undefined> {
+    let failure = yield* judgeSizes(ctx, node, responseSizes, exchanges);
+    if (failure !== undefined) return failure;
+    const concurrencyLimit = overloadRejectionsOf(exchanges)?.limit ?? 0;
+    if (concurrencyLimit > 0) failure = judgeOverload(node, exchanges);
+    failure ??= yield* judgeSpeed(ctx, node, exchanges, byNode);
+    failure ??= yield* judgeTransfer(ctx, node, exchanges, byNode);
+    if (failure !== undefined) return failure;
+    const results = yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()]);
+    return results.find((result) => result !== undefined);
+  }
+
+  const firstFailure = yield* findFirstFailure();
+  if (firstFailure !== undefined) return firstFailure;
+  const successfulRoot = roots.find((root) => root.kind === 'value');
   if (successfulRoot === undefined || exchanges.some(({ lost }) => lost !== undefined)) {
     const reason = `the failed requests to ${node} do not correlate with time, size or concurrency`;
     return notApplicable('inconclusive', reason, [], { because: 'no-pattern' });
@@ -210,13 +242,14 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
   return pass(`${node} responded alike to ${exchanges.length} requests`, successfulRoot.value.evidence, { of: exchanges.length });
 }
 
+/** Returns the maximum number of chat completions for one node. */
 export const steadyCompletions = (ctx: CheckContext, node: string): number =>
   isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
 
 /** Returns the maximum number of requests for one node. */
 export const steadyRequests = (ctx: CheckContext, node: string): number =>
   steadyCompletions(ctx, node) +
-  lookups(ctx, node).length +
+  tokenLookupRequests(ctx, node).length +
   connectionRequests(ctx, node).length +
   DELIVERY_REQUESTS +
   LONG_RESPONSES +

@@ -4,9 +4,11 @@ import type { Observation } from '../../model/observation.js';
 import { pathRoot } from '../../model/path-root.js';
 import { isUninformative } from '../../patterns/series.js';
 
-/** Returns the direct requests to nodes whose outcome says something about the node. */
+// Selects and groups the exchanges (requests with their outcomes) that a run sent to the nodes.
+
+/** Returns the requests that went to a node directly, except those whose outcome says nothing about the node's health. */
 export const nodeExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
-  httpExchanges(observations).filter((one) => one.request.to.kind === 'node' && !isUninformative(one));
+  httpExchanges(observations).filter((exchange) => exchange.request.to.kind === 'node' && !isUninformative(exchange));
 
 /** Groups the requests by node, in sending order. */
 export function trafficOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {
@@ -28,10 +30,11 @@ const kindOf = ({ request: { method, path } }: Exchange): string => `${method} $
  * True if the failures depend on the kind of request rather than on time or load: no request of a failing kind ever succeeded, while other
  * kinds succeeded between the failures.
  */
-export function isDecidedByKind(exchanges: readonly Exchange[], fails: (sent: Exchange) => boolean): boolean {
-  const served = new Set(exchanges.filter((sent) => sent.http !== undefined && !fails(sent)).map(kindOf));
-  if (exchanges.some((sent) => fails(sent) && served.has(kindOf(sent)))) return false;
-  const first = exchanges.findIndex(fails);
-  const last = exchanges.findLastIndex(fails);
-  return exchanges.slice(first, last).some((sent) => sent.http !== undefined && !fails(sent));
+export function isDecidedByKind(exchanges: readonly Exchange[], fails: (exchange: Exchange) => boolean): boolean {
+  const succeeds = (exchange: Exchange): boolean => exchange.http !== undefined && !fails(exchange);
+  const servedKinds = new Set(exchanges.filter(succeeds).map(kindOf));
+  if (exchanges.some((exchange) => fails(exchange) && servedKinds.has(kindOf(exchange)))) return false;
+  const firstFailureIndex = exchanges.findIndex(fails);
+  const lastFailureIndex = exchanges.findLastIndex(fails);
+  return exchanges.slice(firstFailureIndex, lastFailureIndex).some(succeeds);
 }

@@ -7,36 +7,41 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { isUnsettled } from './outages.js';
 import { nodeExchanges } from './traffic.js';
 
-/** A node that was down is watched for at most 10 s (40 polls), unless `limits.observeMs` is longer. */
-const MIN_WATCHES = 40;
-const WATCH_EVERY_MS = 250;
-const WATCH_LONG_EVERY_MS = 1000;
+// Polls a node with `GET /` to find out whether it goes down and comes back.
 
-/** Returns the series of `GET /` polls for watching a node. */
+/** A node is polled up to 40 times, 250 ms apart (10 s). If `limits.observeMs` is longer, the long interval is used to cover that time. */
+const MIN_POLL_LIMIT = 40;
+const SHORT_INTERVAL_MS = 250;
+const LONG_INTERVAL_MS = 1000;
+
+/** Returns all polls that a node may get. `watchNode` sends only as many as it needs. */
 export function watchRequests(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const { observeMs } = ctx.cluster.limits;
-  const pauseMs = observeMs > MIN_WATCHES * WATCH_EVERY_MS ? WATCH_LONG_EVERY_MS : WATCH_EVERY_MS;
+  const pauseMs = observeMs > MIN_POLL_LIMIT * SHORT_INTERVAL_MS ? LONG_INTERVAL_MS : SHORT_INTERVAL_MS;
   const { path } = ctx.contract.endpoints.root;
-  return Array.from({ length: Math.max(MIN_WATCHES, Math.ceil(observeMs / pauseMs)) }, (_, index) =>
+  const maxPolls = Math.max(MIN_POLL_LIMIT, Math.ceil(observeMs / pauseMs));
+  return Array.from({ length: maxPolls }, (_, index) =>
     getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `watch-${index + 1}`, fresh: true, pauseMs }),
   );
 }
 
-/**
- * True if the run must go on to catch a node that goes down and comes back. A read-only run is meant to be quick and is not extended.
- * Neither is a run in which the node has already failed: that node is watched only until the pattern is clear.
- */
-const isTooShort = (ctx: CheckContext, exchanges: readonly Exchange[]): boolean =>
-  allowed(ctx, 'spends') &&
-  (exchanges.at(-1)?.toMs ?? 0) < ctx.cluster.limits.observeMs &&
-  exchanges.every(({ http }) => http !== undefined);
+/** True if the node has responded to every request so far, but the observation period (`limits.observeMs`) is not over yet. */
+function needsLongerObservation(ctx: CheckContext, exchanges: readonly Exchange[]): boolean {
+  // A run that may not spend tokens is meant to be quick, so it is never extended.
+  if (!allowed(ctx, 'spends')) return false;
+  const observedMs = exchanges.at(-1)?.toMs ?? 0;
+  return observedMs < ctx.cluster.limits.observeMs && exchanges.every(({ http }) => http !== undefined);
+}
 
 /** Polls a node until its outages are understood and the observation period is over. Returns the earlier and the new requests. */
-export function* watchNode(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<readonly Exchange[]> {
-  let exchanges = before;
+export function* watchNode(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<readonly Exchange[]> {
+  let exchanges = earlierExchanges;
   for (const request of watchRequests(ctx, node)) {
-    if (!isUnsettled(exchanges) && !isTooShort(ctx, exchanges)) break;
-    exchanges = [...exchanges, ...nodeExchanges([yield* observe(request)])];
+    // A node is "unsettled" if it was down, and it is not back yet or the pattern of its failures is still unclear.
+    const shouldPoll = isUnsettled(exchanges) || needsLongerObservation(ctx, exchanges);
+    if (!shouldPoll) break;
+    const observation = yield* observe(request);
+    exchanges = [...exchanges, ...nodeExchanges([observation])];
   }
   return exchanges;
 }

@@ -7,38 +7,42 @@ import { identityOf } from '../core/nodes.js';
 import type { DiffersIn } from './kind.js';
 import { isTooBusy } from './overload.js';
 
-/** Evidence that a node's workers disagree: the deviating responses (`lost`) out of `of` comparable ones. */
+/** Evidence that the worker processes behind one node address respond differently to identical requests. */
 export interface WorkerDisagreement {
   readonly differsIn: DiffersIn;
+  /** The deviating responses. */
   readonly lost: readonly Exchange[];
+  /** The number of comparable responses, including the deviating ones. */
   readonly of: number;
 }
 
 /** A request, and whether its response deviates from the normal one. */
 interface MarkedExchange {
-  readonly sent: Exchange;
-  readonly isOdd: boolean;
+  readonly exchange: Exchange;
+  readonly deviates: boolean;
 }
 
+/** Returns a disagreement if normal and deviating responses alternate, as they do when different workers take turns. */
 function disagreementIfAlternating(differsIn: DiffersIn, marked: readonly MarkedExchange[]): WorkerDisagreement | undefined {
-  const lost = marked.filter(({ isOdd }) => isOdd).map(({ sent }) => sent);
-  return outcomesAlternate(marked.map(({ isOdd }) => isOdd)) ? { differsIn, lost, of: marked.length } : undefined;
+  if (!outcomesAlternate(marked.map(({ deviates }) => deviates))) return undefined;
+  const deviating = marked.filter(({ deviates }) => deviates).map(({ exchange }) => exchange);
+  return { differsIn, lost: deviating, of: marked.length };
 }
 
 const isJson = (http: HttpResponse): boolean => responseView(http).json !== undefined;
 
-const senderOf = ({ request: { bearer } }: Exchange): string => (bearer.kind === 'identity' ? bearer.id : '');
+const senderOf = ({ request: { bearer } }: Exchange): string | undefined => (bearer.kind === 'identity' ? bearer.id : undefined);
 
 /** Marks the responses that reject a declared token as unknown. Tokens that are always unknown are ignored, because no worker differs there. */
 function markUnknownTokens(ctx: CheckContext, exchanges: readonly Exchange[], kind: 'user' | 'global'): readonly MarkedExchange[] {
-  const marked = exchanges.flatMap((sent): readonly MarkedExchange[] => {
-    const { request, http } = sent;
+  const marked = exchanges.flatMap((exchange): readonly MarkedExchange[] => {
+    const { request, http } = exchange;
     if (request.bearer.kind !== 'identity' || identityOf(ctx.cluster, request.bearer.id)?.kind !== kind) return [];
     if (http === undefined || http.status >= 500 || !isJson(http)) return [];
-    return [{ sent, isOdd: sent.reading.refusal === 'unknown-token' }];
+    return [{ exchange, deviates: exchange.reading.refusal === 'unknown-token' }];
   });
-  const known = new Set(marked.filter(({ isOdd }) => !isOdd).map(({ sent }) => senderOf(sent)));
-  return marked.filter(({ sent }) => known.has(senderOf(sent)));
+  const recognizedSenders = new Set(marked.filter(({ deviates }) => !deviates).map(({ exchange }) => senderOf(exchange)));
+  return marked.filter(({ exchange }) => recognizedSenders.has(senderOf(exchange)));
 }
 
 /** Marks the `GET /` listings of providers and rotations that differ from the most frequent one. */
@@ -46,21 +50,26 @@ function markUnusualListings(ctx: CheckContext, exchanges: readonly Exchange[]):
   const { path } = ctx.contract.endpoints.root;
   const listings = exchanges.filter(({ request, http }) => request.path === path && http?.status === 200 && isJson(http));
   const countByBody = new Map<string, number>();
-  for (const { http } of listings) countByBody.set(http?.body ?? '', (countByBody.get(http?.body ?? '') ?? 0) + 1);
-  const [usual] = [...countByBody].toSorted(([, a], [, b]) => b - a)[0] ?? [];
-  return listings.map((sent) => ({ sent, isOdd: sent.http?.body !== usual }));
+  for (const { http } of listings) {
+    const body = http?.body ?? '';
+    countByBody.set(body, (countByBody.get(body) ?? 0) + 1);
+  }
+  const mostFrequentFirst = [...countByBody].toSorted(([, countA], [, countB]) => countB - countA);
+  const [usualBody] = mostFrequentFirst.map(([body]) => body);
+  return listings.map((exchange) => ({ exchange, deviates: exchange.http?.body !== usualBody }));
 }
 
 /** Marks the server errors among the reads that were sent on new connections. */
 function markServerErrors(exchanges: readonly Exchange[]): readonly MarkedExchange[] {
   const marked = exchanges
-    .filter((sent) => sent.request.fresh === true && sent.request.method === 'GET' && sent.http !== undefined && !isTooBusy(sent))
-    .map((sent) => ({ sent, isOdd: (sent.http?.status ?? 0) >= 500 }));
-  const pathsWith = (isOdd: boolean): ReadonlySet<string> =>
-    new Set(marked.filter((one) => one.isOdd === isOdd).map(({ sent }) => sent.request.path));
-  const [failing, served] = [pathsWith(true), pathsWith(false)];
+    .filter(({ request }) => request.fresh === true && request.method === 'GET')
+    .filter((exchange) => exchange.http !== undefined && !isTooBusy(exchange))
+    .map((exchange) => ({ exchange, deviates: (exchange.http?.status ?? 0) >= 500 }));
+  const pathOf = ({ exchange }: MarkedExchange): string => exchange.request.path;
+  const failingPaths = new Set(marked.filter(({ deviates }) => deviates).map(pathOf));
+  const servedPaths = new Set(marked.filter(({ deviates }) => !deviates).map(pathOf));
   // If a path always fails, the cause is the request and not the worker.
-  return marked.filter(({ sent: { request } }) => failing.has(request.path) && served.has(request.path));
+  return marked.filter((read) => failingPaths.has(pathOf(read)) && servedPaths.has(pathOf(read)));
 }
 
 /** True if identical requests to a node sometimes succeed and sometimes end in a server error. */
@@ -73,14 +82,15 @@ export const hasErrors = (exchanges: readonly Exchange[]): boolean => markServer
 export function findWorkerDisagreement(
   ctx: CheckContext,
   exchanges: readonly Exchange[],
-  othersFail = false,
+  doOtherNodesFail = false,
 ): WorkerDisagreement | undefined {
-  const tokens = disagreementIfAlternating('configuration', markUnknownTokens(ctx, exchanges, 'global'));
-  const users = disagreementIfAlternating('database', markUnknownTokens(ctx, exchanges, 'user'));
+  // Global tokens come from the configuration files, and users' tokens from the database.
+  const onGlobalTokens = disagreementIfAlternating('configuration', markUnknownTokens(ctx, exchanges, 'global'));
+  const onUserTokens = disagreementIfAlternating('database', markUnknownTokens(ctx, exchanges, 'user'));
   return (
-    tokens ??
-    users ??
+    onGlobalTokens ??
+    onUserTokens ??
     disagreementIfAlternating('configuration', markUnusualListings(ctx, exchanges)) ??
-    (othersFail ? undefined : disagreementIfAlternating('errors', markServerErrors(exchanges)))
+    (doOtherNodesFail ? undefined : disagreementIfAlternating('errors', markServerErrors(exchanges)))
   );
 }

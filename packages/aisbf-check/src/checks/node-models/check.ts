@@ -4,6 +4,7 @@ import { globalIdentities, probedNodes } from '../core/nodes.js';
 import { fail, notEvaluated, pass } from '../core/results.js';
 import { nodeEndpoint } from '../scenarios/endpoint.js';
 
+/** The result code and data of the `node-models` check. `empty` means that a listing has no model. */
 export interface NodeModelsKind {
   readonly code: 'empty';
   readonly data: {
@@ -25,8 +26,10 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]],
+  needs: () => [[]], // The check only reads, so it needs no permission.
+  // There is one test case for each node and listing, with the listing as its `part`.
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => LISTINGS.map((part) => ({ check: CHECK, node: id, part }))),
+  // The cost is counted once for each listing: every node gets the listing request, and a request for each global token to find a valid one.
   sharesCost: ({ part }) => part,
   worstCase: (_testCase, ctx) => ({
     requests: (1 + globalIdentities(ctx.cluster).length) * probedNodes(ctx.cluster).length,

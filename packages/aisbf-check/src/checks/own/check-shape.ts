@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { EarlierCheck } from '../../compat/earlier-check.js';
 import type { Check } from '../core/check.js';
 
-const callable = z.custom<(...words: never[]) => unknown>((value) => typeof value === 'function', 'must be a function');
+const callable = z.custom<(...args: never[]) => unknown>((value) => typeof value === 'function', 'must be a function');
 
 /** The fields that a user's custom check needs in order to run. What its functions return is not validated here. */
 const checkSchema = z.looseObject({
@@ -22,16 +22,23 @@ const checkSchema = z.looseObject({
 /** True if an exported value is meant to be a check, even if it lacks a field. Shared data and defaults do not count. */
 export function looksLikeCheck(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
-  const hasCases = 'cells' in value && typeof value.cells === 'function';
-  return 'id' in value ? 'judge' in value || hasCases : 'title' in value && 'judge' in value && hasCases;
+  // `cells` lists the test cases of a check, and `judge` evaluates one.
+  const listsCases = 'cells' in value && typeof value.cells === 'function';
+  const hasJudge = 'judge' in value;
+  if ('id' in value) return hasJudge || listsCases;
+  // Without an id, it takes more to tell a check from other data.
+  return 'title' in value && hasJudge && listsCases;
 }
 
+/** True if a value is a valid check, in the current format or in that of earlier releases. */
 export const isCheck = (value: unknown): value is Check | EarlierCheck => checkSchema.safeParse(value).success;
 
 /** Describes the missing and invalid fields of a check, for an error message. */
 export function describeInvalidFields(value: object): string {
   const { error } = checkSchema.safeParse(value);
-  return (error?.issues ?? [])
-    .map(({ path, message }) => `${path.join('.')}: ${String(path[0]) in value ? message : 'missing'}`)
-    .join('; ');
+  const descriptions = (error?.issues ?? []).map(({ path, message }) => {
+    const isPresent = String(path[0]) in value;
+    return `${path.join('.')}: ${isPresent ? message : 'missing'}`;
+  });
+  return descriptions.join('; ');
 }

@@ -11,13 +11,18 @@ import { isHelper, sourceOf } from './source-problems.js';
 
 /** Custom checks live in this folder next to the cluster file. */
 const FOLDER = 'checks';
-/** Matches source files, except for tests, type declarations and the hidden files of editors and macOS (`.#a.ts`, `._a.ts`). */
-const IS_CHECK_FILE = /^(?!\.|~\$|.*\.(test|spec|d)\.[a-z]+$).*\.(ts|mts|js|mjs)$/i;
+const SOURCE_FILE = /\.(ts|mts|js|mjs)$/i;
+const TEST_OR_DECLARATION_FILE = /\.(test|spec|d)\.[a-z]+$/i;
+/** Matches the hidden files of editors and macOS, such as `.#a.ts`, `._a.ts` and `~$a.ts`. */
+const HIDDEN_FILE = /^(\.|~\$)/;
 
+const isCheckFile = (name: string): boolean => SOURCE_FILE.test(name) && !TEST_OR_DECLARATION_FILE.test(name) && !HIDDEN_FILE.test(name);
+
+/** Returns the paths of the check files in a folder, sorted by name. A missing folder has none. */
 async function filesIn(folder: string): Promise<readonly string[]> {
   try {
     const entries = await readdir(folder, { withFileTypes: true });
-    const names = entries.filter((entry) => !entry.isDirectory() && IS_CHECK_FILE.test(entry.name)).map(({ name }) => name);
+    const names = entries.filter((entry) => !entry.isDirectory() && isCheckFile(entry.name)).map(({ name }) => name);
     return names.sort().map((name) => join(folder, name));
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'it cannot be read';
@@ -26,6 +31,7 @@ async function filesIn(folder: string): Promise<readonly string[]> {
   }
 }
 
+/** Imports a file and returns its exported values. An exported array contributes each of its elements. */
 async function exportsOf(file: string): Promise<readonly unknown[]> {
   // These are imported lazily, because most clusters have no custom checks.
   const [{ createJiti }, toolkit] = await Promise.all([import('jiti'), import('../toolkit.js')]);
@@ -41,32 +47,32 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
   }
 }
 
-/** Sets the check's own id on all of its test cases, so that they are never evaluated by another check. */
+/** Sets the check's id on all of its test cases (`cells`), so that they are never evaluated by another check. */
 const withOwnCaseIds = (check: Check): Check => ({
   ...check,
   cells: (ctx) => check.cells(ctx).map((testCase) => ({ ...testCase, check: check.id })),
 });
 
+/** Loads and validates the checks of one file. A helper file, which only exports code for other files, has none. */
 async function checksIn(file: string): Promise<readonly Check[]> {
   const bytes = await readConfigurationBytes(file).catch((cause: unknown) => {
     throw new OwnCheckError(file, whyUnreadable(cause), 'make the file readable', cause);
   });
   const source = sourceOf(file, bytes);
-  const found = [...new Set((await exportsOf(file)).filter(looksLikeCheck))];
-  if (found.length === 0 && !isHelper(source)) throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
-  return found.map((value) => {
+  const candidates = [...new Set((await exportsOf(file)).filter(looksLikeCheck))];
+  if (candidates.length === 0 && !isHelper(source))
+    throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
+  return candidates.map((value) => {
     if (isCheck(value)) return withOwnCaseIds(toCurrentCheck(value));
-    throw new OwnCheckError(
-      file,
-      `${'id' in value ? `the check ${String(value.id)}` : 'a check'} has a bad field (${describeInvalidFields(value)})`,
-      'see aisbf-check explain own-checks',
-    );
+    const checkName = 'id' in value ? `the check ${String(value.id)}` : 'a check';
+    throw new OwnCheckError(file, `${checkName} has a bad field (${describeInvalidFields(value)})`, 'see aisbf-check explain own-checks');
   });
 }
 
 /** Returns the built-in checks, followed by the custom checks next to the cluster file. @throws {OwnCheckError} */
 export async function checksFor(clusterFile: string): Promise<readonly Check[]> {
   const custom = await loadOwnChecks(clusterFile);
+  // A custom check replaces a built-in one with the same id. `loadOwnChecks` allows that only for the id `specs`.
   return [...allChecks.filter(({ id }) => !custom.some((check) => check.id === id)), ...custom];
 }
 
@@ -76,13 +82,13 @@ export async function checksFor(clusterFile: string): Promise<readonly Check[]> 
  */
 export async function loadOwnChecks(clusterFile: string): Promise<readonly Check[]> {
   // Users could name a check `specs` before this tool had one of that name, and such a check must keep working.
-  const takenBy = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
+  const ownerById = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
   const custom: Check[] = [];
   for (const file of await filesIn(join(dirname(clusterFile), FOLDER))) {
     for (const check of await checksIn(file)) {
-      const taken = takenBy.get(check.id);
-      if (taken !== undefined) throw new OwnCheckError(file, `the id ${check.id} is taken by ${taken}`, 'give it another id');
-      takenBy.set(check.id, file);
+      const owner = ownerById.get(check.id);
+      if (owner !== undefined) throw new OwnCheckError(file, `the id ${check.id} is taken by ${owner}`, 'give it another id');
+      ownerById.set(check.id, file);
       custom.push(check);
     }
   }

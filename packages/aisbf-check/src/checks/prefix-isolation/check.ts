@@ -15,16 +15,20 @@ import { strayReaderCost } from './stray-reader.js';
 import { judgeStrays } from './strays.js';
 
 const CHECK = 'prefix-isolation';
-/** Each member of a rotation is probed separately first. A neighbour's rotation is assumed to have at most this many. */
+/** Before a rotation (a group of models) is called, each of its members gets a direct chat. The cost estimate assumes at most this many. */
 const MAX_MEMBERS = 16;
 
+/** An allowance for the requests to one neighbour, apart from the chats with the members of its rotation. */
+const MAX_NEIGHBOUR_REQUESTS = 7;
+
+/** Returns the neighbours (other environments on this Redis) for which the cluster file declares a test chat (`probe`). */
 const probedNeighbours = ({ cluster }: CheckContext): readonly Neighbour[] => cluster.neighbours.filter(({ probe }) => probe !== undefined);
 
-/** Returns the neighbour that the test case's `part` names. The check's own 2 part names take precedence. */
+/** Returns the neighbour that a test case is about. Its `part` is `declared`, `strays`, or else the name of a neighbour. */
 const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefined =>
   part === 'declared' || part === 'strays' ? undefined : probedNeighbours(ctx).find(({ name }) => name === part);
 
-function* judgeEnvironment(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
+function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
   const { redis } = ctx.cluster;
   if (!allowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
@@ -42,7 +46,9 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
+  // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
   needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
+  // These are the test cases.
   cells: (ctx) => [
     ...(ctx.cluster.neighbours.some(hasPrefixes) ? [{ check: CHECK, part: 'declared' }] : []),
     { check: CHECK, part: 'strays' },
@@ -51,21 +57,24 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   worstCase(testCase, ctx) {
     if (testCase.part === 'strays') {
       const { requests, completions } = strayReaderCost(ctx);
-      const sweeps = redisWithDefaultPrefix(ctx) === undefined ? 2 : 4;
-      return { requests: sweeps + requests, completions };
+      // All keys are scanned before and after the chats. With the default prefix, 2 more scans look for environments that share it.
+      const redisScans = redisWithDefaultPrefix(ctx) === undefined ? 2 : 4;
+      return { requests: redisScans + requests, completions };
     }
     const neighbour = neighbourOf(ctx, testCase);
     if (neighbour === undefined || !allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
-    const controls = model?.kind === 'provider' || model?.kind === 'user-provider' ? 0 : MAX_MEMBERS;
-    return { requests: 7 + controls, completions: 1 + controls };
+    const isDirect = model?.kind === 'provider' || model?.kind === 'user-provider';
+    const memberChats = isDirect ? 0 : MAX_MEMBERS;
+    return { requests: MAX_NEIGHBOUR_REQUESTS + memberChats, completions: 1 + memberChats };
   },
   *judge(testCase, ctx) {
     if (testCase.part === 'declared') return judgeDeclared(ctx);
     if (testCase.part === 'strays') return yield* judgeStrays(ctx);
     const neighbour = neighbourOf(ctx, testCase);
-    const judged = yield* attempt(judgeEnvironment(ctx, neighbour));
+    const judged = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
     const result: TestResult<PrefixIsolationKind> = judged.kind === 'value' ? judged.value : judged.verdict;
+    // The factors tell the diagnosis which environment the result is about.
     return neighbour === undefined ? result : { ...result, factors: { environment: neighbour.name } };
   },
 });

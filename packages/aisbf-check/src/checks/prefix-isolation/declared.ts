@@ -4,6 +4,8 @@ import type { CheckContext } from '../core/check.js';
 import { fail, pass } from '../core/results.js';
 import type { PrefixIsolationKind } from './kind.js';
 
+// Compares the Redis key prefixes that the cluster file declares for this cluster and for its neighbours (other environments on that Redis).
+
 export const prefixesOf = (environment: { readonly cachePrefix?: string; readonly responsePrefix?: string }): readonly string[] =>
   [environment.cachePrefix, environment.responsePrefix].filter((prefix) => prefix !== undefined);
 
@@ -16,7 +18,7 @@ interface Overlap {
 }
 
 /** Returns the pairs of Redis prefixes, ours and a neighbour's, where one starts with the other. Within one environment that is allowed. */
-function overlaps(ctx: CheckContext): readonly Overlap[] {
+function findOverlaps(ctx: CheckContext): readonly Overlap[] {
   const ourPrefixes = ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis);
   return ctx.cluster.neighbours.flatMap((neighbour) =>
     prefixesOf(neighbour).flatMap((theirs) =>
@@ -29,9 +31,9 @@ function overlaps(ctx: CheckContext): readonly Overlap[] {
 
 /** Tests that the declared prefixes of different environments do not overlap. It reads only the cluster file. */
 export function judgeDeclared(ctx: CheckContext): TestResult<PrefixIsolationKind> {
-  const all = overlaps(ctx);
-  const [first] = all;
+  const prefixOverlaps = findOverlaps(ctx);
+  const [first] = prefixOverlaps;
   if (first === undefined) return pass('no prefix of this environment overlaps with a prefix of a neighbour', []);
-  const description = all.map(({ ours, theirs, environment }) => `${ours} and ${environment}'s ${theirs}`).join(', ');
+  const description = prefixOverlaps.map(({ ours, theirs, environment }) => `${ours} and ${environment}'s ${theirs}`).join(', ');
   return fail('prefixes-overlap', `prefixes of different environments overlap: ${description}`, [], { ...first });
 }

@@ -5,7 +5,11 @@ import type { Judging } from '../core/judging.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
-/** This text follows the prefix in the key of a cached response (docs/internals/aisbf 5.3). */
+// Finds other environments that may share cached responses with this cluster, because both use AISBF's default prefix in one Redis.
+// Each environment has 2 key prefixes: a cache prefix for provider state, and a response prefix for cached responses. "Neighbours" are the
+// other environments that the cluster file declares.
+
+/** This text follows the prefix in the key of a cached response (see section docs/internals/aisbf 5.3). */
 const RESPONSE_KEY_START = 'endpoint:';
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 
@@ -19,7 +23,9 @@ interface Environment {
 
 /** Returns the declared Redis if this cluster caches responses there under AISBF's default prefix. */
 export function redisWithDefaultPrefix({ cluster: { redis }, contract }: CheckContext): RedisTarget | undefined {
-  return redis?.responsePrefix === contract.defaultResponsePrefix && (redis.responseCache ?? true) === true ? redis : undefined;
+  if (redis === undefined || redis.responsePrefix !== contract.defaultResponsePrefix) return undefined;
+  const cachesResponsesInRedis = (redis.responseCache ?? true) === true;
+  return cachesResponsesInRedis ? redis : undefined;
 }
 
 /** Returns the cache prefixes under which nodes keep provider state, or undefined if the scan was incomplete. */
@@ -29,25 +35,27 @@ function* scanCachePrefixes(): Judging<readonly string[] | undefined> {
   return uniq(scan.keys.map((key) => key.slice(0, key.indexOf(PROVIDER_SWITCH_KEY))));
 }
 
-/** Returns the prefixes in use that belong neither to this cluster nor to a neighbour. */
+/** Returns the undeclared prefixes in use, but only if there are more of them than the declared environments could account for. */
 function undeclaredAmong({ cluster: { neighbours } }: CheckContext, redis: RedisTarget, inUse: readonly string[]): readonly string[] {
   const declared = [redis, ...neighbours].flatMap(({ cachePrefix, responsePrefix }) => [cachePrefix, responsePrefix]);
   const undeclared = inUse.filter((prefix) => !declared.includes(prefix));
-  // One of them may belong to each neighbour without a declared cache prefix, and one to our nodes if ours is not in use.
-  const possibleOwners =
-    neighbours.filter(({ cachePrefix }) => cachePrefix === undefined).length + Number(!inUse.includes(redis.cachePrefix));
-  return undeclared.length > possibleOwners ? undeclared : [];
+  const neighboursWithoutPrefix = neighbours.filter(({ cachePrefix }) => cachePrefix === undefined).length;
+  // If our declared prefix is not in use, one of the undeclared prefixes may be the real prefix of our own nodes.
+  const possiblyOurs = inUse.includes(redis.cachePrefix) ? 0 : 1;
+  return undeclared.length > neighboursWithoutPrefix + possiblyOurs ? undeclared : [];
 }
 
 /** Returns the first 2 key segments of the cached responses that are under no declared response prefix. */
 function* otherResponsePrefixes({ cluster: { neighbours } }: CheckContext, redis: RedisTarget): Judging<readonly string[]> {
-  const prefixes = [redis, ...neighbours].flatMap(({ responsePrefix }) =>
-    responsePrefix === undefined ? [] : responsePrefix + RESPONSE_KEY_START,
-  );
-  const sweep = yield* readOptionally({ name: 'count-by-prefix', prefixes, like: RESPONSE_KEY_PATTERN });
-  return Object.keys(sweep?.counts ?? {}).filter((prefix) => !prefixes.includes(prefix));
+  const prefixes = [redis, ...neighbours]
+    .map(({ responsePrefix }) => responsePrefix)
+    .filter((prefix) => prefix !== undefined)
+    .map((prefix) => prefix + RESPONSE_KEY_START);
+  const keyCounts = yield* readOptionally({ name: 'count-by-prefix', prefixes, like: RESPONSE_KEY_PATTERN });
+  return Object.keys(keyCounts?.counts ?? {}).filter((prefix) => !prefixes.includes(prefix));
 }
 
+/** True if a response prefix probably belongs to the environment, because it and the cache prefix start alike. */
 const resembles = ({ cachePrefix }: Environment, responsePrefix: string): boolean =>
   cachePrefix !== undefined && (cachePrefix.startsWith(responsePrefix) || responsePrefix.startsWith(cachePrefix));
 
@@ -68,11 +76,12 @@ export function* findPossibleSharers(ctx: CheckContext, sweptPrefixes: readonly 
   if (candidates.length === 0) return {};
   const responsePrefixes = yield* otherResponsePrefixes(ctx, redis);
   const sharers = candidates.filter((environment) => !responsePrefixes.some((prefix) => resembles(environment, prefix)));
-  const withoutOwner = responsePrefixes.filter((prefix) => !candidates.some((environment) => resembles(environment, prefix)));
-  // A response prefix need not resemble the cache prefix, so each of these may belong to one of the remaining environments.
-  if (sharers.length <= withoutOwner.length) return {};
+  const unassignedPrefixes = responsePrefixes.filter((prefix) => !candidates.some((environment) => resembles(environment, prefix)));
+  // A response prefix need not resemble the cache prefix. If there are enough unassigned prefixes, every remaining environment may have one.
+  if (sharers.length <= unassignedPrefixes.length) return {};
+  const undeclaredSharers = sharers.filter(({ name }) => name === undefined);
   return {
-    possibleSharers: sharers.flatMap(({ name }) => name ?? []),
-    undeclaredSharers: sharers.flatMap(({ name, cachePrefix }) => (name === undefined ? (cachePrefix ?? []) : [])),
+    possibleSharers: sharers.map(({ name }) => name).filter((name) => name !== undefined),
+    undeclaredSharers: undeclaredSharers.map(({ cachePrefix }) => cachePrefix).filter((prefix) => prefix !== undefined),
   };
 }

@@ -4,7 +4,7 @@ import type { ChatKind } from '../scenarios/chat-result.js';
 export interface PrefixIsolationKind {
   readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** The name of the neighbouring environment. */
+    /** The name of the neighbour, which is another environment on the same Redis. */
     readonly environment: string;
     /** Our declared prefix and the neighbour's, of which one starts with the other. */
     readonly ours: string;
@@ -19,12 +19,13 @@ export interface PrefixIsolationKind {
     readonly chat: string;
     /** Number of keys by undeclared prefix. */
     readonly prefixes: Readonly<Record<string, number>>;
-    /** Whether one of those prefixes is the release's default, and which one. */
+    /** True if one of the undeclared prefixes is a default prefix of the AISBF release. */
     readonly isDefault: boolean;
+    /** That default prefix. */
     readonly default: string;
     /** Neighbours that may share the default response prefix with this cluster. */
     readonly possibleSharers: readonly string[];
-    /** Cache prefixes of undeclared environments that may share it. */
+    /** Cache prefixes of undeclared environments that may share the default response prefix too. */
     readonly undeclaredSharers: readonly string[];
   };
 }

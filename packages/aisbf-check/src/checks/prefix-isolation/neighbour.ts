@@ -20,11 +20,14 @@ import type { Chat } from '../scenarios/identity-chat.js';
 import { queryRedis } from '../scenarios/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
 
+// Sends a chat through a neighbour (another environment on the same Redis) and finds out under which prefix its response is cached.
+
+/** The chat, and the combined probe (`bracket`) that sent it and then looked up the expected keys in Redis. */
 interface SentChat extends CachedChat {
   /** The cache key without its prefix. */
-  readonly bare: string;
+  readonly unprefixedKey: string;
   /** The neighbour's declared response prefix, if it differs from ours. It is looked up first. */
-  readonly theirs: string | undefined;
+  readonly theirPrefix: string | undefined;
 }
 
 /** Returns the provider endpoint that is part of the cache key, or '' if only the neighbour's database has it. */
@@ -40,45 +43,55 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
   if (probe === undefined || model === undefined) return end(needMissing('a model', `the probe of ${name} does not name a valid model`));
   const to: Destination = { kind: 'neighbour', name };
   const chat: Chat = { identity: probe.identity, model };
-  const bare = cacheKeyOf(ctx, { to, ...chat }, yield* neighbourEndpoint(ctx, to, chat));
-  const theirs = responsePrefix === redis.responsePrefix ? undefined : responsePrefix;
-  const ours = redis.responsePrefix + bare;
-  // In a healthy setup their key appears immediately, so it is awaited first and our key is read only once.
-  const entries =
-    theirs === undefined
-      ? [{ key: ours, until: { kind: 'key-exists' as const } }]
+  const endpoint = yield* neighbourEndpoint(ctx, to, chat);
+  const unprefixedKey = cacheKeyOf(ctx, { to, ...chat }, endpoint);
+  const theirPrefix = responsePrefix === redis.responsePrefix ? undefined : responsePrefix;
+  const ourKey = redis.responsePrefix + unprefixedKey;
+  // In a healthy setup their key appears immediately, so it is awaited first and our key is read only once. Our key always comes last.
+  const lookups =
+    theirPrefix === undefined
+      ? [{ key: ourKey, until: { kind: 'key-exists' as const } }]
       : [
-          { key: theirs + bare, until: { kind: 'key-exists' as const } },
-          { key: ours, until: { kind: 'once' as const } },
+          { key: theirPrefix + unprefixedKey, until: { kind: 'key-exists' as const } },
+          { key: ourKey, until: { kind: 'once' as const } },
         ];
-  return { bare, theirs, ...(yield* cachedChat(ctx, to, chat, entries)) };
+  const sent = yield* cachedChat(ctx, to, chat, lookups);
+  return { unprefixedKey, theirPrefix, ...sent };
 }
 
 /** Scans Redis for the response after it was found under neither of the expected keys. */
 function* judgeElsewhere(
   redis: RedisTarget,
   neighbour: Neighbour,
-  { bare, bracket, chat }: SentChat,
+  { unprefixedKey, bracket, chat }: SentChat,
 ): Judging<TestResult<PrefixIsolationKind>> {
-  const scan = anyPrefixScanRequest(bare);
+  const scan = anyPrefixScanRequest(unprefixedKey);
   const { keys = [] } = yield* queryRedis(scan);
   const evidence = [bracket.key, chat.key, scan.key];
-  const { name: environment, responsePrefix: theirs } = neighbour;
-  const { responsePrefix: prefix } = redis;
-  const isOurs = keys.some((key) => key.startsWith(prefix) && key.startsWith('endpoint:', prefix.length));
-  if (isOurs && theirs !== prefix)
-    return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
+  const { name: environment, responsePrefix: theirPrefix } = neighbour;
+  const { responsePrefix: ourPrefix } = redis;
+  // In the key of a cached response, `endpoint:` follows the prefix.
+  const isUnderOurPrefix = keys.some((key) => key.startsWith(ourPrefix) && key.startsWith('endpoint:', ourPrefix.length));
+  if (isUnderOurPrefix && theirPrefix !== ourPrefix)
+    return fail('writes-into-ours', `${environment} writes its responses under our prefix ${ourPrefix}`, evidence, {
+      environment,
+      prefix: ourPrefix,
+    });
   const foundUnder = keys.map((key) => key.split('endpoint:')[0] ?? '');
-  if (theirs !== undefined && foundUnder.includes(theirs))
-    return pass(`${environment} writes its responses under its own prefix`, evidence, { environment, prefix: theirs });
-  const [other] = foundUnder;
-  if (theirs === undefined && other !== undefined)
-    return pass(`${environment} writes its responses under ${other}, not under ours`, evidence, { environment, prefix: other });
+  if (theirPrefix !== undefined && foundUnder.includes(theirPrefix))
+    return pass(`${environment} writes its responses under its own prefix`, evidence, { environment, prefix: theirPrefix });
+  const [foundPrefix] = foundUnder;
+  if (theirPrefix === undefined && foundPrefix !== undefined)
+    return pass(`${environment} writes its responses under ${foundPrefix}, not under ours`, evidence, { environment, prefix: foundPrefix });
   const reason =
-    other === undefined
+    foundPrefix === undefined
       ? `the response of ${environment} is nowhere in our Redis`
-      : `${environment} writes under ${other}, which differs from the cluster file`;
-  return unknown('inconclusive', reason, evidence, { environment, because: other === undefined ? 'nowhere' : 'elsewhere', foundUnder });
+      : `${environment} writes under ${foundPrefix}, which differs from the cluster file`;
+  return unknown('inconclusive', reason, evidence, {
+    environment,
+    because: foundPrefix === undefined ? 'nowhere' : 'elsewhere',
+    foundUnder,
+  });
 }
 
 /** Turns a neighbour's failure into an inconclusive result, because it is not a failure of this cluster. */
@@ -99,8 +112,8 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const sent = tried.value;
   const unanswered = withoutResponse(sent.bracket, sent.outcome);
   if (unanswered !== undefined) return unanswered;
-  const chat = yield* chatResult(ctx, sent.chat);
-  if (chat.status !== 'pass') return asNeighbourProblem(environment, chat);
+  const chatOutcome = yield* chatResult(ctx, sent.chat);
+  if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
   const evidence = [sent.bracket.key, sent.chat.key];
   const ourEntryIndex = sent.bracket.after.length - 1;
   const ourTtl = ttlOf(sent, ourEntryIndex);
@@ -108,7 +121,7 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const { responsePrefix: prefix } = redis;
   if (ourTtl !== TTL_KEY_MISSING)
     return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
-  const theirTtl = sent.theirs === undefined ? undefined : ttlOf(sent);
+  const theirTtl = sent.theirPrefix === undefined ? undefined : ttlOf(sent);
   if (theirTtl !== undefined && theirTtl !== TTL_KEY_MISSING)
     return pass(`${environment} writes its responses under its own prefix`, evidence, {
       environment,

@@ -7,13 +7,20 @@ import { globLiteral } from '../probes/redis.js';
 import type { Chat } from '../scenarios/identity-chat.js';
 import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
-/** Redis counts idle time in whole seconds, so a key that was just read may show 1. */
+// Finds the node that uses a stray key, which is a Redis key under a prefix that the cluster file does not declare. Reading a key resets
+// its idle time, so the idle time before and after a chat shows whether the node read the key.
+
+/** A key must be idle for this long to show a reset. Redis counts whole seconds, so a key that was just read may show 1. */
 const MIN_IDLE_SECONDS = 2;
+/** The time to wait for a recently used key to become idle. */
 const IDLE_WAIT_MS = 3000;
 /** Each tested node costs one completion. */
 const MAX_NODES = 20;
 
-const candidates = ({ cluster }: CheckContext): readonly string[] =>
+/** An allowance for one chat together with its Redis reads and the request that waits. */
+const REQUESTS_PER_CHAT = 6;
+
+const nodesToTest = ({ cluster }: CheckContext): readonly string[] =>
   probedNodes(cluster)
     .slice(0, MAX_NODES)
     .map(({ id }) => id);
@@ -23,31 +30,34 @@ function directChat(ctx: CheckContext): Chat | undefined {
   if (!allowed(ctx, 'spends')) return undefined;
   return ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
-    const identity = route.identities.map((id) => identityOf(ctx.cluster, id)).find((one) => one?.kind === 'global');
+    const identity = route.identities.map((id) => identityOf(ctx.cluster, id)).find((candidate) => candidate?.kind === 'global');
     return model?.kind === 'provider' && identity !== undefined ? { identity, model } : [];
   })[0];
 }
 
+/** Returns the maximum cost: a chat for each node, and 1 more to confirm a suspect. */
 export function strayReaderCost(ctx: CheckContext): Cost {
-  const completions = directChat(ctx) === undefined ? 0 : candidates(ctx).length + 1;
-  return { requests: 6 * completions, completions };
+  const completions = directChat(ctx) === undefined ? 0 : nodesToTest(ctx).length + 1;
+  return { requests: REQUESTS_PER_CHAT * completions, completions };
 }
 
 /** Returns whether a chat through the node resets the key's idle time. Returns undefined if the key is never idle or Redis does not report it. */
-function* chatTouchesKey(ctx: CheckContext, chat: Chat, key: string, node: string, nth: string): Judging<boolean | undefined> {
+function* doesChatReadKey(ctx: CheckContext, chat: Chat, key: string, node: string, label: string): Judging<boolean | undefined> {
   const to = toNode(node);
   function* readIdleSeconds(when: string): Judging<number | undefined> {
-    return (yield* readOptionally({ name: 'idle', key }, `${node} ${nth} ${when}`))?.idleSeconds;
+    return (yield* readOptionally({ name: 'idle', key }, `${node} ${label} ${when}`))?.idleSeconds;
   }
   let before = yield* readIdleSeconds('before');
   if (before !== undefined && before <= MIN_IDLE_SECONDS) {
-    yield* observe(getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path, nth, pauseMs: IDLE_WAIT_MS }));
+    // Checks cannot sleep, so a harmless request with a delay does the waiting.
+    yield* observe(getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path, nth: label, pauseMs: IDLE_WAIT_MS }));
     before = yield* readIdleSeconds('rested');
   }
-  const request = chatRequest(ctx, { to, ...chat, providers: [chat.model.id], nth });
+  const request = chatRequest(ctx, { to, ...chat, providers: [chat.model.id], nth: label });
   if (request === undefined || before === undefined || before < MIN_IDLE_SECONDS) return undefined;
   yield* observe(request);
-  return ((yield* readIdleSeconds('after')) ?? before) < before;
+  const after = yield* readIdleSeconds('after');
+  return (after ?? before) < before;
 }
 
 /**
@@ -56,20 +66,23 @@ function* chatTouchesKey(ctx: CheckContext, chat: Chat, key: string, node: strin
  */
 export function* findStrayReader(
   ctx: CheckContext,
-  declared: readonly string[],
+  declaredPrefixes: readonly string[],
 ): Judging<{ readonly faultyNode: string; readonly prefix: string } | undefined> {
   const chat = directChat(ctx);
   if (chat === undefined) return undefined;
-  const name = `${PROVIDER_SWITCH_KEY}${chat.model.id}`;
-  const keys = (yield* readOptionally({ name: 'scan', pattern: `*${globLiteral(name)}` }))?.keys ?? [];
-  const key = keys.find((one) => !declared.some((prefix) => one.startsWith(prefix)));
-  if (key === undefined || !keys.includes(`${ctx.cluster.redis?.cachePrefix}${name}`)) return undefined;
-  for (const node of candidates(ctx)) {
-    const isTouched = yield* chatTouchesKey(ctx, chat, key, node, 'stray-key');
-    if (isTouched === false) continue;
+  const unprefixedKey = `${PROVIDER_SWITCH_KEY}${chat.model.id}`;
+  const scan = yield* readOptionally({ name: 'scan', pattern: `*${globLiteral(unprefixedKey)}` });
+  const keys = scan?.keys ?? [];
+  const strayKey = keys.find((key) => !declaredPrefixes.some((prefix) => key.startsWith(prefix)));
+  const isDeclaredKeyInUse = keys.includes(`${ctx.cluster.redis?.cachePrefix}${unprefixedKey}`);
+  if (strayKey === undefined || !isDeclaredKeyInUse) return undefined;
+  for (const node of nodesToTest(ctx)) {
+    const readsKey = yield* doesChatReadKey(ctx, chat, strayKey, node, 'stray-key');
+    if (readsKey === undefined) return undefined;
+    if (!readsKey) continue;
     // Another environment may read the key at the same moment, but is unlikely to do so twice.
-    const isSure = isTouched === true && (yield* chatTouchesKey(ctx, chat, key, node, 'stray-key-again')) === true;
-    return isSure ? { faultyNode: node, prefix: key.slice(0, -name.length) } : undefined;
+    const readsKeyAgain = yield* doesChatReadKey(ctx, chat, strayKey, node, 'stray-key-again');
+    return readsKeyAgain === true ? { faultyNode: node, prefix: strayKey.slice(0, -unprefixedKey.length) } : undefined;
   }
   return undefined;
 }

@@ -11,16 +11,20 @@ import { findPossibleSharers } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { findStrayReader } from './stray-reader.js';
 
-const declaredPrefixes = (ctx: CheckContext): readonly string[] => [
-  ...new Set([...(ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis)), ...ctx.cluster.neighbours.flatMap(prefixesOf)]),
-];
+/** Returns the Redis key prefixes that the cluster file declares, for this cluster and for other environments on the same Redis. */
+function declaredPrefixes({ cluster: { redis, neighbours } }: CheckContext): readonly string[] {
+  const ourPrefixes = redis === undefined ? [] : prefixesOf(redis);
+  return [...new Set([...ourPrefixes, ...neighbours.flatMap(prefixesOf)])];
+}
 
 /** Matches the keys that AISBF nodes write, under any prefix. Keys of other applications on the same Redis are ignored. */
 const NODE_KEY_PATTERN = String.raw`aisbf:|endpoint:.*\|model:|provider_models:|broker:(?:session|reply|request_queue)`;
 
+/** Builds the scan that counts the nodes' keys by prefix, before or after the chats of the run. */
 function countKeysRequest(ctx: CheckContext, when: 'before' | 'after'): RedisRequest {
-  const all = { name: 'count-by-prefix', prefixes: declaredPrefixes(ctx) } as const;
-  return redisRequest({ ...all, like: NODE_KEY_PATTERN }, when, all);
+  // Earlier versions sent the command without `like`. It still identifies the probe, so that stored records match.
+  const originalCommand = { name: 'count-by-prefix', prefixes: declaredPrefixes(ctx) } as const;
+  return redisRequest({ ...originalCommand, like: NODE_KEY_PATTERN }, when, originalCommand);
 }
 
 /** True if a chat of this run got a response. Nodes write their keys only then. */
@@ -31,15 +35,13 @@ function hasChatted(responses: Responses): boolean {
   return false;
 }
 
-/**
- * Returns the release's default prefix if the stray prefix is under it and it is not declared. The default cache prefix must appear twice
- * (nodes write the prefix followed by `aisbf:`), so another environment with the same first segment is not mistaken for it.
- */
-function defaultOf(ctx: CheckContext, stray: string): string | undefined {
+/** Returns the default prefix of the AISBF release that an undeclared prefix starts with, unless that default is declared. */
+function matchingDefaultPrefix(ctx: CheckContext, strayPrefix: string): string | undefined {
   const { defaultResponsePrefix, defaultCachePrefix } = ctx.contract;
   const declared = declaredPrefixes(ctx);
-  const isUnder = (prefix: string): boolean => `${stray.replace(/:$/, '')}:`.startsWith(prefix);
+  const isUnder = (prefix: string): boolean => `${strayPrefix.replace(/:$/, '')}:`.startsWith(prefix);
   if (!declared.includes(defaultResponsePrefix) && isUnder(defaultResponsePrefix)) return defaultResponsePrefix;
+  // Nodes write the cache prefix followed by `aisbf:`, which is also the default. So only a doubled prefix shows that the default is in use.
   if (!declared.includes(defaultCachePrefix) && isUnder(defaultCachePrefix + defaultCachePrefix)) return defaultCachePrefix;
   return undefined;
 }
@@ -49,33 +51,34 @@ function defaultOf(ctx: CheckContext, stray: string): string | undefined {
  * and again after all chats, because a misconfigured node in an idle cluster has not written anything yet.
  */
 export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolationKind>> {
-  const before = countKeysRequest(ctx, 'before');
-  yield* observe(before);
-  const last = hasChatted(yield* afterAll()) ? countKeysRequest(ctx, 'after') : before;
-  const { counts, others = 0, truncated } = yield* queryRedis(last);
-  const evidence = [last.key];
+  const firstScan = countKeysRequest(ctx, 'before');
+  yield* observe(firstScan);
+  const responses = yield* afterAll();
+  const lastScan = hasChatted(responses) ? countKeysRequest(ctx, 'after') : firstScan;
+  const { counts, others: otherKeyCount = 0, truncated } = yield* queryRedis(lastScan);
+  const evidence = [lastScan.key];
   if (counts === undefined) return unknown('inconclusive', 'Redis did not list its keys', evidence, { because: 'foreign-answer' });
   const declared = new Set(declaredPrefixes(ctx));
   const inUse = Object.entries(counts).filter(([, count]) => count > 0);
   const strays = inUse.filter(([prefix]) => !declared.has(prefix));
-  const sharers = yield* findPossibleSharers(
-    ctx,
-    inUse.map(([prefix]) => prefix),
-  );
+  const prefixesInUse = inUse.map(([prefix]) => prefix);
+  // These are other environments that may use the same default prefix as this cluster.
+  const sharers = yield* findPossibleSharers(ctx, prefixesInUse);
   if (strays.length > 0) {
-    const defaults = strays.flatMap(([prefix]) => defaultOf(ctx, prefix) ?? []);
-    const [first] = defaults.toSorted((a, b) => b.length - a.length);
+    const defaults = strays.flatMap(([prefix]) => matchingDefaultPrefix(ctx, prefix) ?? []);
+    const [longestDefault] = defaults.toSorted((a, b) => b.length - a.length);
     const description = strays.map(([prefix, count]) => `${count} under ${prefix}`).join(', ');
-    const defaultNote = first === undefined ? '' : `; ${first} is the default prefix`;
+    const defaultNote = longestDefault === undefined ? '' : `; ${longestDefault} is the default prefix`;
+    const strayReader = yield* findStrayReader(ctx, [...declared]);
     return fail('stray-keys', `keys have a prefix that is not in the cluster file: ${description}${defaultNote}`, evidence, {
       prefixes: Object.fromEntries(strays),
-      isDefault: first !== undefined,
-      ...omitUndefined({ default: first }),
+      isDefault: longestDefault !== undefined,
+      ...omitUndefined({ default: longestDefault }),
       ...sharers,
-      ...(yield* findStrayReader(ctx, [...declared])),
+      ...strayReader,
     });
   }
-  const otherKeysNote = others === 0 ? '' : `; ${others} keys belong to other applications`;
+  const otherKeysNote = otherKeyCount === 0 ? '' : `; ${otherKeyCount} keys belong to other applications`;
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
     const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;

@@ -9,7 +9,6 @@ import { protectedPaths } from './protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './rounds.js';
 
 const CHECK = 'private-responses';
-const entry = 'balancer' as const;
 
 /**
  * Tests that the balancer does not give one client's response to another, either from a cache (part `kept`) or by mixing up concurrent
@@ -23,20 +22,23 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   version: 1,
   notApplicable({ cluster }) {
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
+    // `entry` is the balancer's section of the cluster file.
     if (cluster.entry === undefined) return noneDeclared('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  needs: () => [[]],
+  needs: () => [[]], // The check only reads, so it needs no permission.
+  // These are the 2 test cases.
   cells: () => [
-    { check: CHECK, entry, part: 'kept' },
-    { check: CHECK, entry, part: 'concurrent' },
+    { check: CHECK, entry: 'balancer', part: 'kept' },
+    { check: CHECK, entry: 'balancer', part: 'concurrent' },
   ],
-  worstCase({ part }, ctx) {
-    const kind = part === 'kept' ? 'kept' : 'concurrent';
-    const subjects = protectedPaths(ctx);
-    const sent = subjects.reduce((sum, subject) => sum + sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length, 0);
-    const controls = subjects.reduce((sum, { others }) => sum + others.length, 0) * probedNodes(ctx.cluster).length;
-    return { requests: balancerRoots(ctx).length + sent + controls, completions: 0 };
+  worstCase(testCase, ctx) {
+    const part = testCase.part === 'kept' ? 'kept' : 'concurrent';
+    const paths = protectedPaths(ctx);
+    const balancerRequests = paths.flatMap((path) => sendingOrderOf(part, protectedPathRound(ctx, part, path))).length;
+    // Each client that must be rejected may also be tried on every node directly.
+    const directRequests = paths.flatMap(({ others }) => others).length * probedNodes(ctx.cluster).length;
+    return { requests: balancerRoots(ctx).length + balancerRequests + directRequests, completions: 0 };
   },
   judge: ({ part }, ctx) => judgePart(ctx, part === 'kept' ? 'kept' : 'concurrent'),
 });

@@ -16,27 +16,32 @@ import type { PrivateResponsesKind } from './kind.js';
 import { type ProtectedPath, protectedPaths } from './protected-paths.js';
 import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
 
+// Each protected path is requested through the balancer by its owner, who may read it, and by other clients, whom the nodes reject.
+
 type Result = TestResult<PrivateResponsesKind>;
 
+const MAX_QUOTED_CHARS = 80;
+
 /** True if a rate limit applied, or if brute-force protection now bans this client with and without a token. */
-function isLimitedOrBanned(owners: readonly Exchange[], others: readonly Exchange[]): boolean {
-  const isBanned = ({ reading }: Exchange): boolean => reading.status === 403 && reading.isFromGateway;
-  if ([...owners, ...others].some(({ http }) => http !== undefined && clientRateLimitIn(http) !== undefined)) return true;
-  return owners.some(isBanned) && others.some((one) => one.request.bearer.kind === 'none' && isBanned(one));
+function isLimitedOrBanned(ownerExchanges: readonly Exchange[], otherExchanges: readonly Exchange[]): boolean {
+  const isBanned = ({ reading: response }: Exchange): boolean => response.status === 403 && response.isFromGateway;
+  if ([...ownerExchanges, ...otherExchanges].some(({ http }) => http !== undefined && clientRateLimitIn(http) !== undefined)) return true;
+  return ownerExchanges.some(isBanned) && otherExchanges.some((exchange) => exchange.request.bearer.kind === 'none' && isBanned(exchange));
 }
 
-const nameOf = (bearer: Bearer): string => (bearer.kind === 'identity' ? bearer.id : 'a client without a token');
+const clientNameOf = (bearer: Bearer): string => (bearer.kind === 'identity' ? bearer.id : 'a client without a token');
 
 /** True if every responding node rejects this client on the path. It is called only if the balancer returned a success. */
 function* isRefusedByNodes(ctx: CheckContext, { path }: ProtectedPath, bearer: Bearer): Judging<boolean> {
   const nodes = probedNodes(ctx.cluster);
   const observations = yield* observeAll(nodes.map(({ id }) => getRequest(ctx, { to: toNode(id), bearer, path })));
-  const responses = observations.flatMap((one) => httpResponseOf(one) ?? []);
+  const responses = observations.flatMap((observation) => httpResponseOf(observation) ?? []);
   return responses.length > 0 && responses.every(({ status }) => status === 401 || status === 403);
 }
 
 const CACHE_HEADERS = ['age', 'x-cache', 'x-cache-status', 'cf-cache-status', 'cache-status', 'x-varnish', 'via', 'cache-control'];
 
+/** Returns the distinct cache-related headers of the responses, as `name: value`. */
 const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] => {
   const found = responses.flatMap(({ headers }) =>
     CACHE_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [`${name}: ${headers[name]}`])),
@@ -45,52 +50,62 @@ const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] =
 };
 
 /** Evaluates one protected path by comparing what its owner and the other clients got through the balancer. */
-function* judgeRound(ctx: CheckContext, { subject, own, foreign }: Round): Judging<Result> {
-  const { path, owner } = subject;
-  const [owners, others] = [yield* observeAll(own), yield* observeAll(foreign)];
-  const ownerContent = successesIn(httpExchanges(owners)).filter(({ reading }) => !reading.isFromGateway);
-  const successes = successesIn(httpExchanges(others));
-  const withContent = successes.filter((one) => holdsContent(one, ownerContent));
-  const evidenceRequests = [...withContent, ...successes].map(({ request }) => request);
-  const evidence = [...new Set([...evidenceRequests, ...foreign, ...own].map(({ key }) => key))];
+function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequests, foreign: otherRequests }: Round): Judging<Result> {
+  const { path, owner } = protectedPath;
+  const ownerObservations = yield* observeAll(ownerRequests);
+  const otherObservations = yield* observeAll(otherRequests);
+  const ownerExchanges = httpExchanges(ownerObservations);
+  const otherExchanges = httpExchanges(otherObservations);
+  const ownerSuccesses = successesIn(ownerExchanges);
+  const ownerContent = ownerSuccesses.filter(({ reading }) => !reading.isFromGateway);
+  const otherSuccesses = successesIn(otherExchanges);
+  const withContent = otherSuccesses.filter((response) => holdsContent(response, ownerContent));
+  const evidenceRequests = [...withContent, ...otherSuccesses].map(({ request }) => request);
+  const evidence = [...new Set([...evidenceRequests, ...otherRequests, ...ownerRequests].map(({ key }) => key))];
+  // If the owner got the content, any success of another client is suspicious. Otherwise only one that holds content is.
+  const suspicious = ownerContent.length > 0 ? otherSuccesses : withContent;
+  // These are the successes of clients that every node rejects directly.
   const unauthorized: Responded[] = [];
-  for (const bearer of subject.others) {
-    const received = (ownerContent.length > 0 ? successes : withContent).filter(({ request }) => nameOf(request.bearer) === nameOf(bearer));
-    if (received.length > 0 && (yield* isRefusedByNodes(ctx, subject, bearer))) unauthorized.push(...received);
+  for (const bearer of protectedPath.others) {
+    const received = suspicious.filter(({ request }) => clientNameOf(request.bearer) === clientNameOf(bearer));
+    if (received.length > 0 && (yield* isRefusedByNodes(ctx, protectedPath, bearer))) unauthorized.push(...received);
   }
-  const misdelivered = unauthorized.filter((one) => withContent.includes(one));
+  const misdelivered = unauthorized.filter((response) => withContent.includes(response));
   if (misdelivered.length > 0) {
-    const readers = misdelivered.map(({ request }) => nameOf(request.bearer));
+    const readers = misdelivered.map(({ request }) => clientNameOf(request.bearer));
     const names = [...new Set(readers)];
-    const reason = `${names.join(' and ')} got the response for ${owner.id} to GET ${path} through the balancer: ${misdelivered.length} of ${others.length} requests; every node refuses them`;
+    const reason = `${names.join(' and ')} got the response for ${owner.id} to GET ${path} through the balancer: ${misdelivered.length} of ${otherObservations.length} requests; every node refuses them`;
     return fail('misdelivered', reason, evidence, {
       path,
       owner: owner.id,
       readers: names,
       misdelivered: misdelivered.length,
-      of: others.length,
+      of: otherObservations.length,
       cacheHeaders: cacheHeadersOf(misdelivered.map(({ http }) => http)),
     });
   }
-  // A login page for a client without a token is normal. So is a page that the owner gets too, because it does not replace an error.
-  const replaced = unauthorized.filter(({ request }) => request.bearer.kind !== 'none');
-  const [page] = successesIn(httpExchanges(owners)).length === ownerContent.length ? replaced : [];
-  if (page !== undefined) {
-    const pageText = `HTTP ${page.http.status} "${shortened(page.reading.words, 80)}"`;
-    return fail('error-replaced', `every node rejects GET ${path} of ${nameOf(page.request.bearer)}; the balancer returns ${pageText}`, [
-      page.request.key,
-    ]);
+  // The balancer may have replaced a rejection with a page of its own. That is normal for a client without a token, who gets a login page.
+  const page = unauthorized.find(({ request }) => request.bearer.kind !== 'none');
+  // If the owner gets such a page too, the page does not stand in for a rejection.
+  const ownerGotOnlyContent = ownerSuccesses.length === ownerContent.length;
+  if (page !== undefined && ownerGotOnlyContent) {
+    const pageText = `HTTP ${page.http.status} "${shortened(page.reading.words, MAX_QUOTED_CHARS)}"`;
+    return fail(
+      'error-replaced',
+      `every node rejects GET ${path} of ${clientNameOf(page.request.bearer)}; the balancer returns ${pageText}`,
+      [page.request.key],
+    );
   }
   if (withContent.length > 0)
     return unknown('inconclusive', `nodes let everybody read ${path}, so it proves nothing`, evidence, { because: 'authentication-off' });
-  if (areInterceptedByGateway(httpExchanges([...owners, ...others])))
+  if (areInterceptedByGateway([...ownerExchanges, ...otherExchanges]))
     return notApplicable('inconclusive', `the balancer does not expose GET ${path} to any client`, evidence, { because: 'not-exposed' });
-  if (isLimitedOrBanned(httpExchanges(owners), httpExchanges(others)))
+  if (isLimitedOrBanned(ownerExchanges, otherExchanges))
     return notApplicable('inconclusive', 'the balancer rate-limited this client', evidence, {
       because: 'limited',
     });
-  const isAnswered = others.some((one) => httpResponseOf(one) !== undefined);
-  if (ownerContent.length === 0 || !isAnswered)
+  const didOthersGetResponse = otherObservations.some((observation) => httpResponseOf(observation) !== undefined);
+  if (ownerContent.length === 0 || !didOthersGetResponse)
     return unknown('inconclusive', `${owner.id} cannot read ${path} through the balancer, so it proves nothing`, evidence, {
       because: 'not-accepted',
     });
@@ -102,14 +117,14 @@ const STATUS_PRIORITY: readonly Result['status'][] = ['fail', 'pass', 'unknown',
 
 /** Tests whether the balancer gives a client responses that belong to another client, from a cache or under concurrency. */
 export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
-  // `balancer-parity` evaluates the order of these requests, so nothing is sent in between.
+  // The check `balancer-parity` evaluates the order of its `GET /` requests. Waiting for them ensures that nothing is sent in between.
   yield* observeAll(balancerRoots(ctx));
   // This check goes last, because its rejected requests may make brute-force protection ban this client.
   yield* afterAll();
-  const rounds = protectedPaths(ctx).map((subject) => protectedPathRound(ctx, part, subject));
+  const rounds = protectedPaths(ctx).map((protectedPath) => protectedPathRound(ctx, part, protectedPath));
   yield* observeAll(rounds.flatMap((round) => sendingOrderOf(part, round)));
   const results: Result[] = [];
   for (const round of rounds) results.push(yield* judgeRound(ctx, round));
-  const [first] = results.toSorted((a, b) => STATUS_PRIORITY.indexOf(a.status) - STATUS_PRIORITY.indexOf(b.status));
-  return first ?? undeclared('global', 'needs a global token or a dedicated test user');
+  const [decisiveResult] = results.toSorted((a, b) => STATUS_PRIORITY.indexOf(a.status) - STATUS_PRIORITY.indexOf(b.status));
+  return decisiveResult ?? undeclared('global', 'needs a global token or a dedicated test user');
 }

@@ -8,8 +8,9 @@ export interface PrivateResponsesKind {
     readonly owner: string;
     /** The clients that could read it through the balancer although nodes reject them. */
     readonly readers: readonly string[];
-    /** The balancer returned the content for `misdelivered` out of `of` requests that nodes reject. */
+    /** The number of requests for which the balancer returned the content although nodes reject them. */
     readonly misdelivered: number;
+    /** The total number of requests by clients other than the owner. */
     readonly of: number;
     /** The cache headers of the misdelivered responses, such as `age`. */
     readonly cacheHeaders: readonly string[];

@@ -13,31 +13,34 @@ export interface ProtectedPath {
   readonly others: readonly Bearer[];
 }
 
-const subject = (path: string, owner: Identity, other: Identity | undefined): ProtectedPath => ({
-  path,
-  owner,
-  others: [asNobody, ...(other === undefined ? [] : [asIdentity(other.id)])],
-});
-
-/**
- * Returns the paths to test: a listing for global tokens and one of the dedicated test user. Only listings return the status 200 that caches
- * store. No other user's listing is read, because released nodes would then keep serving that snapshot of the user's configuration.
- */
-export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
-  const [global] = globalIdentities(cluster);
-  const users = userIdentities(cluster);
-  const testUser = users.find(({ harness }) => harness === true);
-  return [
-    ...(global === undefined ? [] : [subject(contract.endpoints.rotations.path, global, users[0])]),
-    ...(testUser?.username === undefined ? [] : [subject(`/api/u/${encodeURIComponent(testUser.username)}/providers`, testUser, global)]),
-  ];
+/** Describes a path that must be denied to a client without a token, and to `otherIdentity` if there is one. */
+function protectedPath(path: string, owner: Identity, otherIdentity: Identity | undefined): ProtectedPath {
+  const others = otherIdentity === undefined ? [asNobody] : [asNobody, asIdentity(otherIdentity.id)];
+  return { path, owner, others };
 }
 
-/** Adds a unique query, which nodes ignore. Real clients never send it, so a cache that stores rejections does not affect them. */
-export const withUniqueQuery = ({ seed }: CheckContext, path: string, mark: string): string =>
-  `${path}?aisbf-check=${digest([seed, path, mark], 12)}`;
+/**
+ * Returns the paths to test: the global listing of rotations, and the provider listing of the dedicated test user. Listings are used because
+ * they return 200, which caches store. Real users' listings are never read, because a node then keeps that user's configuration frozen.
+ */
+export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
+  const [globalIdentity] = globalIdentities(cluster);
+  const users = userIdentities(cluster);
+  const testUser = users.find(({ harness: isTestUser }) => isTestUser === true);
+  const paths: ProtectedPath[] = [];
+  if (globalIdentity !== undefined) paths.push(protectedPath(contract.endpoints.rotations.path, globalIdentity, users[0]));
+  if (testUser?.username !== undefined)
+    paths.push(protectedPath(`/api/u/${encodeURIComponent(testUser.username)}/providers`, testUser, globalIdentity));
+  return paths;
+}
 
-/** Returns a GET through the balancer. It is sent after the chats, because most of these requests are meant to be rejected. */
+const QUERY_DIGEST_LENGTH = 12;
+
+/** Adds a unique query, which nodes ignore. Real clients never send it, so a cache that stores rejections does not affect them. */
+export const withUniqueQuery = ({ seed }: CheckContext, path: string, label: string): string =>
+  `${path}?aisbf-check=${digest([seed, path, label], QUERY_DIGEST_LENGTH)}`;
+
+/** Builds a GET through the balancer. It is sent after the run's chats, because many rejected requests may get this client banned. */
 export const throughBalancer = (ctx: CheckContext, bearer: Bearer, path: string, nth: string): HttpRequest => ({
   ...getRequest(ctx, { to: { kind: 'balancer' }, bearer, path, nth }),
   afterChats: true,

@@ -11,6 +11,10 @@ import { factorsOf } from './http.js';
 
 export { MAX_TOKENS };
 
+// Builds chat requests. A model names either one provider, or a group of models from which the node chooses (a rotation or an autoselect).
+
+const NONCE_LENGTH = 20;
+
 export interface ChatOptions {
   readonly to: Destination;
   readonly identity: Identity;
@@ -19,7 +23,7 @@ export interface ChatOptions {
   readonly providers: readonly string[] | undefined;
   /** The endpoint and model name to send. Defaults to those that fit the identity's declared role. */
   readonly way?: ChatTarget;
-  /** See {@link ChatHarm.sentinel}. */
+  /** Names a group of chats with unknown providers. The runner sends them one at a time and stops after the first provider failure. */
   readonly sentinel?: string;
   /** Distinguishes chats that must not share a completion. */
   readonly nth?: number | string;
@@ -30,13 +34,13 @@ export interface ChatOptions {
   /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
   readonly routePrompt?: string;
   readonly stream?: true;
-  /** See {@link ChatHarm.mayEndEarly}. */
+  /** Set if the AISBF release is known to drop the end of this provider's streams. */
   readonly mayEndEarly?: true | undefined;
   /** Repeats the chat once if its response exceeds the latency limit of its routes. */
   readonly lookTwice?: true;
 }
 
-/** Returns the name that the cooldown protection uses for a user's provider. Two users may give different providers the same id. */
+/** Returns a cluster-wide name for a user's provider, by which the runner tracks its failures. Two users may use the same provider id. */
 export const userProviderName = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
 
 export const modelName = (model: ModelRef): string =>
@@ -44,7 +48,10 @@ export const modelName = (model: ModelRef): string =>
 
 /** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
 export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
-  const nonce = digest([ctx.seed, destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0], 20);
+  const nonce = digest(
+    [ctx.seed, destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0],
+    NONCE_LENGTH,
+  );
   return `aisbf-check ${nonce}: please answer with the one word ok.`;
 }
 
@@ -53,12 +60,13 @@ const STREAM_PROMPT = 'please count from one to twenty in words.';
 
 /** Applies the route's prompt or the stream prompt. The unique prefix stays, so that no cache responds in place of the provider. */
 function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions): string {
-  const words = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
-  return words === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${words}`);
+  const instruction = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
+  return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
 }
 
 export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];
 
+/** Classifies a model by how it reaches providers. The runner uses this to avoid harm: failed chats can put a provider into cooldown. */
 export function harmKind(model: ModelRef): ChatHarm['kind'] {
   if (model.kind === 'provider' || model.kind === 'user-provider') return 'direct';
   return model.kind === 'rotation' || model.kind === 'user-rotation' ? 'rotation' : 'autoselect';
@@ -91,33 +99,36 @@ function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions
  * Returns undefined if the release has no endpoint where that identity can request that model. The temperature keeps its default.
  */
 export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpRequest | undefined {
-  const { to, identity, model, nth, stream, lookTwice, ...others } = options;
+  const { to, identity, model, nth, stream, lookTwice: repeatIfSlow, ...otherOptions } = options;
   const target = options.way ?? ctx.contract.chatTarget(model, identity);
   if (target === undefined) return undefined;
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
   const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
   const prompt = options.prompt ?? withCustomPrompt(promptFor(ctx, promptOptions), options);
   const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
-  const parts = { to, bearer, method: 'POST' as const, path: target.path, body };
-  const variant = [options.promptOf === undefined ? [] : destinationName(options.promptOf), nth ?? []].flat().join(' ');
+  const httpFields = { to, bearer, method: 'POST' as const, path: target.path, body };
+  const promptSource = options.promptOf === undefined ? undefined : destinationName(options.promptOf);
+  // The variant tells apart chats that differ only in their prompts.
+  const variant = [promptSource, nth].filter((label) => label !== undefined).join(' ');
   const lateAfterMs = latencyLimitMs(ctx, options);
-  const again =
-    lookTwice && lateAfterMs !== undefined
-      ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...others })
+  const repetition =
+    repeatIfSlow && lateAfterMs !== undefined
+      ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...otherOptions })
       : undefined;
   const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
   return {
     kind: 'http',
-    key: requestKey({ ...parts, ...omitUndefined({ nth }) }),
+    key: requestKey({ ...httpFields, ...omitUndefined({ nth }) }),
     effect: 'spends',
+    // The diagnosis groups results by these attributes.
     factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
-    ...parts,
+    ...httpFields,
     chat: {
       kind: harmKind(model),
       providers: options.providers,
       ...(options.providers === undefined && options.sentinel !== undefined ? { sentinel: options.sentinel } : {}),
       ...omitUndefined({ lateAfterMs }),
-      ...(again === undefined ? {} : { again: { key: again.key, body: again.body } }),
+      ...(repetition === undefined ? {} : { again: { key: repetition.key, body: repetition.body } }),
       ...(stream ? { stream } : {}),
       ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
       ...(variant === '' ? {} : { variant }),

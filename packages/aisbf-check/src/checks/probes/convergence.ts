@@ -4,11 +4,14 @@ import { convergenceKey } from '../../model/series-key.js';
 
 export interface ConvergenceOptions {
   readonly title: string;
+  /** What the probe does to the cluster (read, spend tokens, write), which decides the permission that it needs. */
   readonly effect: Effect;
+  /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;
   readonly setup?: ConvergenceRequest['setup'];
   readonly changes: ConvergenceRequest['changes'];
   readonly teardown: ConvergenceRequest['teardown'];
+  /** Requests that are sent after the teardown. Their responses are ignored. */
   readonly afterwards?: ConvergenceRequest['afterwards'];
 }
 

@@ -5,6 +5,10 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asNobody, factorsOf, toNode } from './http.js';
 
+// Builds requests to AISBF's web dashboard, which uses session cookies instead of bearer tokens. In each request, `key` identifies it
+// (`nth` tells repetitions apart), `effect` says whether it changes anything, and `factors` holds the attributes by which the diagnosis
+// groups results.
+
 const BALANCER: Destination = { kind: 'balancer' };
 
 /** Returns the name of the cookie jar that holds the account's session from that node. */
@@ -40,14 +44,14 @@ function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount):
 }
 
 /**
- * A reserved documentation address. A node counts failed logins by name and by the first address in X-Forwarded-For. Without a fixed value,
- * logins that reach one process through two URLs could be counted separately.
+ * An address that is reserved for documentation. A node counts failed logins by name and by the first address in X-Forwarded-For. With this
+ * fixed value, failed logins that reach one process through two URLs are counted together.
  */
 const RESERVED_CLIENT_ADDRESS = '192.0.2.1';
 
 /**
- * Builds a request that shows in which order a process lists the allowed HTTP methods. It uses a new connection, because a balancer at
- * the node's address may route it to another process.
+ * Builds a request whose response lists the allowed HTTP methods. Their order varies between processes, so it helps to tell processes apart.
+ * It uses a new connection, because a balancer at the node's address may route that to another process.
  */
 export function methodsRequest(ctx: CheckContext, node: string, nth: number): HttpRequest {
   const { path } = ctx.contract.dashboard.manyMethods;
@@ -115,7 +119,7 @@ function dashboardAction(
   };
 }
 
-/** Builds the request that saves a rotation of the account's user. */
+/** Builds the request that saves a rotation (a named group of models) of the account's user. */
 export function saveRotation(
   { contract }: CheckContext,
   node: string,

@@ -5,6 +5,8 @@ import { oncePer } from '../../model/once.js';
 import type { Bearer, Destination, Factors, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 
+// Builds the HTTP requests that checks send. The `key` of a request identifies it: requests with equal keys are sent only once in a run.
+
 export const toNode = (id: string): Destination => ({ kind: 'node', id });
 export const asIdentity = (id: string): Bearer => ({ kind: 'identity', id });
 export const asNobody: Bearer = { kind: 'none' };
@@ -23,43 +25,51 @@ export interface GetOptions {
   readonly to: Destination;
   readonly bearer: Bearer;
   readonly path: string;
+  /** Gives a repetition its own key, so that it is really sent. */
   readonly nth?: number | string;
+  /** True sends the request on a new connection. */
   readonly fresh?: boolean;
-  /** See {@link HttpRequest.pauseMs}. */
+  /** The delay before the request is sent. */
   readonly pauseMs?: number;
 }
 
 /** Caches GET requests. Checks build the same request many times, each key needs a digest, and a large cluster has thousands of them. */
 const getRequestCache = oncePer((_: Cluster) => new Map<string, HttpRequest>());
 
-const cacheNameOf = (named: Destination | Bearer): string =>
-  'id' in named ? `${named.kind} ${named.id}` : 'name' in named ? `${named.kind} ${named.name}` : named.kind;
+function cacheNameOf(subject: Destination | Bearer): string {
+  if ('id' in subject) return `${subject.kind} ${subject.id}`;
+  return 'name' in subject ? `${subject.kind} ${subject.name}` : subject.kind;
+}
 
 /** Builds a read-only GET probe. */
 export function getRequest(ctx: CheckContext, options: GetOptions): HttpRequest {
   const { to, bearer, path, nth, fresh, pauseMs } = options;
-  const health = path === ctx.contract.endpoints.health.path;
+  const isHealthPath = path === ctx.contract.endpoints.health.path;
   const cache = getRequestCache(ctx.cluster);
-  const name = `${cacheNameOf(to)}\n${cacheNameOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${health}\n${path}`;
-  const cached = cache.get(name);
+  const cacheName = `${cacheNameOf(to)}\n${cacheNameOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${isHealthPath}\n${path}`;
+  const cached = cache.get(cacheName);
   if (cached !== undefined) return cached;
+  // `needsCache` refers to the cluster's Redis, without which a node cannot serve this path.
   const needsCache = Object.values(ctx.contract.endpoints).some((endpoint) => endpoint.needsCache === true && endpoint.path === path);
-  const created = makeGet(options, { ...(health ? { health } : {}), ...(needsCache ? { needsCache } : {}) });
-  cache.set(name, created);
+  const created = buildGetRequest(options, { ...(isHealthPath ? { health: isHealthPath } : {}), ...(needsCache ? { needsCache } : {}) });
+  cache.set(cacheName, created);
   return created;
 }
 
-function makeGet({ to, bearer, path, nth, fresh, pauseMs }: GetOptions, marks: Pick<HttpRequest, 'health' | 'needsCache'>): HttpRequest {
+function buildGetRequest(
+  { to, bearer, path, nth, fresh, pauseMs }: GetOptions,
+  endpointFlags: Pick<HttpRequest, 'health' | 'needsCache'>,
+): HttpRequest {
   const parts = { to, bearer, method: 'GET' as const, path };
-  const extra = omitUndefined({ fresh, nth });
+  const keyOptions = omitUndefined({ fresh, nth });
   return {
     kind: 'http',
-    key: requestKey({ ...parts, ...extra }),
+    key: requestKey({ ...parts, ...keyOptions }),
     effect: 'read',
     factors: factorsOf(to, bearer),
     ...parts,
     ...omitUndefined({ fresh, pauseMs }),
-    ...marks,
+    ...endpointFlags,
   };
 }
 
@@ -73,8 +83,8 @@ export function tokenProbe(ctx: CheckContext, to: Destination, bearer: Bearer): 
  * may chat without spending a completion, so it counts as a read.
  */
 export function emptyChat(to: Destination, bearer: Bearer, path: string, options: Pick<GetOptions, 'fresh' | 'nth'> = {}): HttpRequest {
-  const { nth, ...fresh } = options;
-  const parts = { to, bearer, method: 'POST' as const, path, body: {}, ...fresh };
+  const { nth, ...connectionOptions } = options;
+  const parts = { to, bearer, method: 'POST' as const, path, body: {}, ...connectionOptions };
   return { kind: 'http', key: requestKey({ ...parts, ...options }), effect: 'read', factors: factorsOf(to, bearer), ...parts };
 }
 

@@ -1,20 +1,22 @@
 import { digest } from '../../model/key.js';
 import type { RedisRequest } from '../../model/probe-request.js';
 
-/** Describes the target of a command, for the probe's key. */
-function describeTarget(op: RedisRequest['op']): string {
-  if (op.name === 'ttl' || op.name === 'idle') return op.key;
-  if (op.name === 'scan') return op.pattern;
-  if (op.name === 'time') return 'of its clock';
-  if (op.name === 'count-by-prefix') return 'all keys';
-  return op.name === 'watch' && op.canariesUnder !== undefined ? 'with canary keys' : 'in the background';
+/** Describes what a command applies to. The text becomes part of the key that identifies the probe. */
+function describeTarget(command: RedisRequest['op']): string {
+  if (command.name === 'ttl' || command.name === 'idle') return command.key;
+  if (command.name === 'scan') return command.pattern;
+  if (command.name === 'time') return 'of its clock';
+  if (command.name === 'count-by-prefix') return 'all keys';
+  return command.name === 'watch' && command.canariesUnder !== undefined ? 'with canary keys' : 'in the background';
 }
 
 /**
- * Builds a probe of the declared Redis. All probes only read, except a `watch` with canary keys.
+ * Builds a probe that sends a command to the declared Redis. The only command that writes is a `watch` (a background poll) with
+ * `canariesUnder`, which stores temporary test keys under those prefixes.
  *
- * @param originalOp the command as it was first released, from which the key is derived. Pass it when you change a command, so that results
- *   in stored records are still found.
+ * @param nth tells repetitions of a command apart, which would otherwise be sent only once
+ * @param originalOp the command as it was first released, from which the probe's key is derived. Pass it when you change a command, so that
+ *   results in stored records are still found.
  */
 export function redisRequest(op: RedisRequest['op'], nth?: number | string, originalOp: RedisRequest['op'] = op): RedisRequest {
   const effect = op.name === 'watch' && op.canariesUnder !== undefined ? 'mutates' : 'read';

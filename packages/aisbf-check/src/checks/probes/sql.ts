@@ -8,14 +8,19 @@ export interface SqlOptions {
   readonly sql: string;
   readonly params?: readonly SqlValue[];
   /**
-   * The statement as it was first released, from which the key is derived. Pass it when you change a statement, so that results in stored
-   * records are still found. Defaults to `sql` and `params`.
+   * The statement as it was first released. The key that identifies the probe is derived from it. Pass it when you change a statement, so
+   * that results in stored records are still found. Defaults to `sql` and `params`.
    */
   readonly asks?: Pick<SqlRequest, 'sql' | 'params'>;
+  /** The MySQL account to use. */
   readonly account?: SqlRequest['account'];
+  /** Whether the statement reads or writes, which decides the permission that it needs. */
   readonly effect?: Effect;
+  /** Tells repetitions of a statement apart, which would otherwise be sent only once. */
   readonly nth?: number | string;
+  /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;
+  /** True runs the statement on a new connection. */
   readonly fresh?: true;
 }
 
@@ -24,7 +29,7 @@ export function sqlRequest({
   title,
   sql,
   params = [],
-  asks = { sql, params },
+  asks: originalStatement = { sql, params },
   account = 'read',
   effect = 'read',
   nth,
@@ -33,7 +38,7 @@ export function sqlRequest({
 }: SqlOptions): SqlRequest {
   return {
     kind: 'sql',
-    key: `SQL ${title} (${account}) #${digest([account, asks.sql, asks.params, nth ?? 0])}`,
+    key: `SQL ${title} (${account}) #${digest([account, originalStatement.sql, originalStatement.params, nth ?? 0])}`,
     effect,
     factors,
     account,
@@ -43,7 +48,7 @@ export function sqlRequest({
   };
 }
 
-const TABLE = /\b(?:FROM|JOIN|INTO|UPDATE)\s+(?!information_schema\b)([a-z_]\w*)/gi;
+const TABLE_REFERENCE = /\b(?:FROM|JOIN|INTO|UPDATE)\s+(?!information_schema\b)([a-z_]\w*)/gi;
 
 /** Returns the tables that one of this tool's statements reads or writes, in order of appearance. */
-export const tablesIn = (sql: string): readonly string[] => [...new Set([...sql.matchAll(TABLE)].map(([, table = '']) => table))];
+export const tablesIn = (sql: string): readonly string[] => [...new Set([...sql.matchAll(TABLE_REFERENCE)].map(([, table = '']) => table))];

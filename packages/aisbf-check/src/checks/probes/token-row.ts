@@ -3,8 +3,9 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type SqlOptions, sqlRequest } from './sql.js';
 
-/** Prefix of the rows that this tool creates. It also finds the leftovers of a killed run. */
+/** The description of every token row that this tool creates starts with this text, by which later runs find leftovers. */
 const DESCRIPTION_PREFIX = 'aisbf-check probe';
+/** A row of this age was left behind by a killed run. */
 const LEFTOVER_MINUTES = 10;
 
 const BELONGS_TO_USER = 'user_id IN (SELECT id FROM users WHERE username = ?)';
@@ -13,6 +14,7 @@ const MAX_ROWS = 1000;
 
 /** With `sql_safe_updates` a server refuses to change rows that it does not find by a key, unless the statement has a limit. */
 const withLimit = ({ sql, params = [], ...options }: SqlOptions): SqlRequest =>
+  // The statement without the limit (`asks`) identifies the probe, so that stored records still match.
   sqlRequest({ ...options, params, sql: `${sql} LIMIT ${MAX_ROWS}`, asks: { sql, params } });
 const TABLE = 'user_api_tokens';
 
@@ -20,6 +22,7 @@ const TABLE = 'user_api_tokens';
 export interface TokenRow {
   /** The name by which probes refer to the token. Its value is generated at first use. */
   readonly ephemeral: string;
+  /** Deletes the rows that killed runs left behind. */
   readonly deleteLeftovers: SqlRequest;
   readonly insert: SqlRequest;
   readonly count: SqlRequest;
@@ -29,7 +32,7 @@ export interface TokenRow {
 }
 
 /**
- * Builds the statements for a canary token of a user. The token has the scope `mcp`, so that it is of no other use while it exists.
+ * Builds the statements for a canary token of a user. The token is valid only for the MCP endpoints, so nobody can chat with it.
  *
  * @param check the id of the check that owns the row
  * @param suffix distinguishes several rows of one run
@@ -37,18 +40,18 @@ export interface TokenRow {
 export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: string, suffix = ''): TokenRow {
   const ephemeral = `${check} ${username}`;
   const description = `${DESCRIPTION_PREFIX} ${ctx.seed}${suffix}`;
-  const write = { account: 'write', effect: 'mutates' } as const;
+  const writeOptions = { account: 'write', effect: 'mutates' } as const;
   const rowFilter = { params: [description, username] };
   return {
     ephemeral,
     deleteLeftovers: withLimit({
-      ...write,
+      ...writeOptions,
       title: 'leftovers of killed runs removed',
       sql: `DELETE FROM ${TABLE} WHERE description LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${BELONGS_TO_USER}`,
       params: [`${DESCRIPTION_PREFIX} %`, username],
     }),
     insert: sqlRequest({
-      ...write,
+      ...writeOptions,
       title: 'token row put in',
       sql: `INSERT INTO ${TABLE} (user_id, token, description, scope) SELECT id, ?, ?, 'mcp' FROM users WHERE username = ?`,
       params: [{ ephemeral }, description, username],
@@ -61,13 +64,13 @@ export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: 
     }),
     setActive: (active) =>
       withLimit({
-        ...write,
+        ...writeOptions,
         title: `token row switched ${active === 1 ? 'on' : 'off'}`,
         sql: `UPDATE ${TABLE} SET is_active = ${active} WHERE description = ? AND ${BELONGS_TO_USER}`,
         ...rowFilter,
       }),
     remove: withLimit({
-      ...write,
+      ...writeOptions,
       title: 'token row taken out',
       sql: `DELETE FROM ${TABLE} WHERE description = ? AND ${BELONGS_TO_USER}`,
       ...rowFilter,

@@ -8,9 +8,10 @@ import { MAX_CONTROLS } from './watch.js';
 import { judgeWrites } from './writes.js';
 
 const CHECK = 'redis-health';
-/** The watch needs up to 7 requests: the start, the canary keys, 4 reads of its results, and a final control. */
+/** Besides its comparison requests and key lookups, the watch needs 7 requests: start, test keys, 4 reads of its results, a last command. */
 const MAX_WATCH_REQUESTS = 7;
 
+/** Maps the name of each test case (its `part`) to the function that evaluates it. */
 const JUDGES = { writes: judgeWrites, keys: judgeKeyRetention, latency: judgeLatency } as const;
 
 const isPart = (part: string | undefined): part is keyof typeof JUDGES => part !== undefined && part in JUDGES;
@@ -23,7 +24,8 @@ export const redisHealth: Check<RedisHealthKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
-  needs: () => [['mutates']],
+  needs: () => [['mutates']], // Writing test keys needs the permission to change data.
+  // These are the test cases.
   cells: () => Object.keys(JUDGES).map((part) => ({ check: CHECK, part })),
   worstCase: () => ({ requests: MAX_WATCH_REQUESTS + MAX_CONTROLS + MAX_ENTRIES, completions: 0 }),
   sharesCost: () => 'watch',

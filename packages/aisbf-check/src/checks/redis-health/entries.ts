@@ -15,13 +15,15 @@ const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ?
 export function cacheEntriesIn(responses: Responses): readonly CacheEntry[] {
   const entries = new Map<string, CacheEntry>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
+    // A bracket is a probe that sends a chat and then reads Redis. Its `after` lists hold those reads and their outcomes in the same order.
     if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
-    for (const [index, { outcome: read }] of outcome.answer.after.entries()) {
+    for (const [index, { outcome: readOutcome }] of outcome.answer.after.entries()) {
       const readRequest = request.after[index]?.read;
       const key = readRequest?.kind === 'redis' ? keyOf(readRequest) : undefined;
-      const ttl = read.kind === 'answered' && read.answer.kind === 'redis' ? read.answer.ttl : undefined;
+      const ttlSeconds = readOutcome.kind === 'answered' && readOutcome.answer.kind === 'redis' ? readOutcome.answer.ttl : undefined;
       const seenMs = atMs + durationMs;
-      if (key !== undefined && ttl !== undefined && ttl > 0) entries.set(key, { key, seenMs, expiresMs: seenMs + ttl * 1000 });
+      if (key !== undefined && ttlSeconds !== undefined && ttlSeconds > 0)
+        entries.set(key, { key, seenMs, expiresMs: seenMs + ttlSeconds * 1000 });
     }
   }
   return [...entries.values()];

@@ -9,19 +9,22 @@ import { type CacheEntry, cacheEntriesIn } from './entries.js';
 import type { KeyLoss, RedisHealthKind } from './kind.js';
 import { watchRedis, watchUntilRunEnds } from './watch.js';
 
+// Tests whether Redis loses keys. A background task (the watch) writes canary keys during the run and notes which of them vanish.
+
 /** The maximum number of this run's cache entries that are looked up again at the end. */
 export const MAX_ENTRIES = 6;
 /** A missing entry that was due to expire within this time proves nothing. */
 const MIN_REMAINING_TTL_MS = 5_000;
 
-/** Whether a counter of Redis's INFO rose during the watch. `said` holds the INFO fields from its start and its end. */
-const rose = ({ said }: StoreWatch, field: string): boolean => Number(said?.now[field]) > Number(said?.before[field]);
+/** Whether a counter of Redis's INFO increased between the start and the end of the watch. */
+const hasIncreased = ({ said: info }: StoreWatch, field: string): boolean => Number(info?.now[field]) > Number(info?.before[field]);
 
+/** Derives from Redis's INFO why keys were lost. `deleted` is the fallback if INFO shows no cause. */
 function causeOf(watch: StoreWatch): KeyLoss {
-  const { before, now } = watch.said ?? {};
-  if (before !== undefined && now !== undefined && before['run_id'] !== now['run_id']) return 'restarted';
-  if (rose(watch, 'flushes')) return 'emptied';
-  return rose(watch, 'evicted_keys') ? 'evicted' : 'deleted';
+  const { said: info } = watch;
+  if (info !== undefined && info.before['run_id'] !== info.now['run_id']) return 'restarted';
+  if (hasIncreased(watch, 'flushes')) return 'emptied';
+  return hasIncreased(watch, 'evicted_keys') ? 'evicted' : 'deleted';
 }
 
 /** Looks the entries up again. For each one that vanished before it expired, `gone` has the milliseconds since it was seen. */
@@ -33,23 +36,26 @@ function* findLostEntries(
   const gone = observations.flatMap(({ outcome, atMs }, index) => {
     const entry = entries[index];
     const ttl = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.ttl : undefined;
-    return ttl === TTL_KEY_MISSING && entry !== undefined && atMs + MIN_REMAINING_TTL_MS < entry.expiresMs ? [atMs - entry.seenMs] : [];
+    if (entry === undefined || ttl !== TTL_KEY_MISSING) return [];
+    const shouldStillExist = atMs + MIN_REMAINING_TTL_MS < entry.expiresMs;
+    return shouldStillExist ? [atMs - entry.seenMs] : [];
   });
   return { gone, evidence: reads.map(({ key }) => key) };
 }
 
-function keysLostResult(watch: StoreWatch, entriesAfterMs: readonly number[], evidence: readonly string[]): TestResult<RedisHealthKind> {
-  const gone = watch.canaries.gone + entriesAfterMs.length;
-  const firstAfterMs = Math.round(Math.min(...watch.canaries.goneAfterMs, ...entriesAfterMs));
+/** Builds the failure. `lostEntryAgesMs` has, for each lost cache entry, the time since it was last seen. */
+function keysLostResult(watch: StoreWatch, lostEntryAgesMs: readonly number[], evidence: readonly string[]): TestResult<RedisHealthKind> {
+  const gone = watch.canaries.gone + lostEntryAgesMs.length;
+  const firstAfterMs = Math.round(Math.min(...watch.canaries.goneAfterMs, ...lostEntryAgesMs));
   const reason = `${gone} keys were gone from Redis before they expired, the first after ${firstAfterMs} ms`;
   return fail('keys-vanish', reason, evidence, { cause: causeOf(watch), gone, firstAfterMs, forMs: watch.forMs });
 }
 
 /** Judges whether Redis keeps keys until they expire. It uses this run's canary keys and the cache entries of its chats. */
 export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { look, first } = yield* watchUntilRunEnds(ctx);
+  const { look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
   // If keys are lost and the cause is known, there is no need to watch any longer.
-  if (first.canaries.gone > 0 && causeOf(first) !== 'deleted') return keysLostResult(first, [], [look.key]);
+  if (firstReport.canaries.gone > 0 && causeOf(firstReport) !== 'deleted') return keysLostResult(firstReport, [], [reportRequest.key]);
   const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { written, gone } = watch.canaries;
   const entries = cacheEntriesIn(responses).slice(0, MAX_ENTRIES);

@@ -22,10 +22,15 @@ export interface RedisHealthKind {
     readonly replies: number;
     readonly longestMs: number;
     readonly medianMs: number;
-    /** The median duration of the requests that completed during a slow reply and need no Redis. */
+    /** The median duration of the requests that need no Redis and completed during a slow reply. */
     readonly othersMs: number;
-    /** The median duration of the chats that overlapped a slow reply (`met`), and of all other chats. */
-    readonly chatsMs: { readonly met: number; readonly others: number };
+    /** The median duration of chats. */
+    readonly chatsMs: {
+      /** Covers the chats that overlapped a slow reply. */
+      readonly met: number;
+      /** Covers all other chats. */
+      readonly others: number;
+    };
     /** How long Redis was watched. */
     readonly forMs: number;
     /** Commands that the account in `redis.url` may not send. */
@@ -33,5 +38,7 @@ export interface RedisHealthKind {
   };
 }
 
+/** Why Redis rejects writes. `cluster` means that it runs in cluster mode. */
 export type WriteRefusal = 'full' | 'read-only' | 'cannot-save' | 'cluster' | 'unknown';
+/** Why keys vanished. `emptied` means that the database was flushed. */
 export type KeyLoss = 'evicted' | 'emptied' | 'restarted' | 'deleted';

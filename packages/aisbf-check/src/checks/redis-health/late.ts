@@ -6,6 +6,9 @@ import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../patterns/split.js';
 import type { Responses } from '../core/judging.js';
 
+// Decides whether Redis itself caused its slow replies. The "watch" is a background task that polls Redis throughout the run. A "control" is
+// a request that needs no Redis: if it is quick during a slow reply, this machine and its network were fine.
+
 /** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;
 
@@ -16,23 +19,26 @@ const WARM_UP_POLLS = 3;
 export type Late = Span;
 
 /** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
-export const lateReplies = ({ late }: StoreWatch, beganMs: number): readonly Late[] =>
+export const lateReplies = ({ late }: StoreWatch, watchStartMs: number): readonly Late[] =>
   late
     .filter(({ tookMs, blockedMs }) => isSlow(tookMs - blockedMs, 'redisReply'))
-    .map(({ sentMs, tookMs }) => ({ fromMs: beganMs + sentMs, toMs: beganMs + sentMs + tookMs }));
+    .map(({ sentMs, tookMs }) => ({ fromMs: watchStartMs + sentMs, toMs: watchStartMs + sentMs + tookMs }));
 
-const spanOf = ({ atMs, durationMs }: Observation): Late => ({ fromMs: atMs, toMs: atMs + durationMs });
+const spanOf = ({ atMs, durationMs }: Observation): Span => ({ fromMs: atMs, toMs: atMs + durationMs });
 
-const isWithin = (inner: Late, outer: Late): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
-const overlaps = (one: Late, other: Late): boolean => one.fromMs < other.toMs && one.toMs > other.fromMs;
+/** Whether `inner` lies within `outer`. It may start slightly earlier, but must clearly end first. */
+const isWithin = (inner: Span, outer: Span): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
+const overlaps = (a: Span, b: Span): boolean => a.fromMs < b.toMs && a.toMs > b.fromMs;
 
-/** Whether a request is a control: a SQL statement or a node's page that needs no Redis. It shows that this machine and its network were fine. */
-const isControl = ({ question: request, outcome }: Observation): boolean =>
-  outcome.kind === 'answered' &&
-  (request.kind === 'sql' ||
-    (request.kind === 'http' && request.effect === 'read' && request.chat === undefined && request.needsCache !== true));
+/** Whether a request can serve as a control: a SQL statement, or an HTTP read that needs no Redis. */
+function isControl({ question: request, outcome }: Observation): boolean {
+  if (outcome.kind !== 'answered') return false;
+  if (request.kind === 'sql') return true;
+  if (request.kind !== 'http' || request.chat !== undefined) return false;
+  return request.effect === 'read' && request.needsCache !== true;
+}
 
-const isChat = ({ question: request, outcome }: Observation): boolean =>
+const isSuccessfulChat = ({ question: request, outcome }: Observation): boolean =>
   request.kind === 'http' &&
   request.chat !== undefined &&
   outcome.kind === 'answered' &&
@@ -51,53 +57,58 @@ export interface LateReplyComparison {
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
-export function compareWithControls(late: readonly Late[], responses: Responses): LateReplyComparison {
+/** Sorts the slow replies into those that Redis provably caused and those that it provably did not. */
+export function compareWithControls(slowReplies: readonly Late[], responses: Responses): LateReplyComparison {
   const all = [...responses.all()];
   const controls = all.filter(isControl).map(spanOf);
-  const chats = all.filter(isChat).map(spanOf);
-  const controlsPerReply = late.map((one) =>
-    controls.filter((control) => isWithin(control, one) && lengthOf(control) * 2 <= lengthOf(one)),
+  const chats = all.filter(isSuccessfulChat).map(spanOf);
+  const controlsPerReply = slowReplies.map((reply) =>
+    controls.filter((control) => isWithin(control, reply) && lengthOf(control) * 2 <= lengthOf(reply)),
   );
   return {
-    proven: pausesOf(late, controls, { lateMs: SLOW_THRESHOLDS_MS.redisReply }).late,
-    refuted: late.filter((one) => chats.some((chat) => isWithin(chat, one))),
+    proven: pausesOf(slowReplies, controls, { lateMs: SLOW_THRESHOLDS_MS.redisReply }).late,
+    refuted: slowReplies.filter((reply) => chats.some((chat) => isWithin(chat, reply))),
     othersMs: Math.round(median(controlsPerReply.flat().map(lengthOf))),
   };
 }
 
 /** Returns the median duration of the chats that overlapped a slow reply (`met`) and of the others. Undefined if either group is empty. */
-export function chatTimes(late: readonly Late[], responses: Responses): { readonly met: number; readonly others: number } | undefined {
-  const chats = [...responses.all()].filter(isChat).map(spanOf);
-  const met = chats.filter((chat) => late.some((one) => overlaps(chat, one)));
-  const others = chats.filter((chat) => !met.includes(chat));
-  if (met.length === 0 || others.length === 0) return undefined;
-  return { met: Math.round(median(met.map(lengthOf))), others: Math.round(median(others.map(lengthOf))) };
+export function chatTimes(
+  slowReplies: readonly Late[],
+  responses: Responses,
+): { readonly met: number; readonly others: number } | undefined {
+  const chats = [...responses.all()].filter(isSuccessfulChat).map(spanOf);
+  const overlapping = chats.filter((chat) => slowReplies.some((reply) => overlaps(chat, reply)));
+  const others = chats.filter((chat) => !overlapping.includes(chat));
+  if (overlapping.length === 0 || others.length === 0) return undefined;
+  return { met: Math.round(median(overlapping.map(lengthOf))), others: Math.round(median(others.map(lengthOf))) };
 }
 
-/** The number of proven slow replies that rules out chance: in total, and during the confirmation period alone. */
+/** It takes this many proven slow replies to rule out chance. */
 const MIN_PROVEN = 3;
+/** This many of them must fall into the confirmation period, in which Redis and the nodes are polled side by side. */
 const MIN_CONFIRMED = 2;
 
 /**
  * Whether the slow replies are proven to be caused by Redis.
- * @param confirming the slow replies of the confirmation period, in which Redis and the nodes were polled side by side
+ * @param confirming the slow replies of the confirmation period
  */
-export function isProvenLate(late: readonly Late[], confirming: readonly Late[], responses: Responses): boolean {
-  const { proven, refuted } = compareWithControls(late, responses);
+export function isProvenLate(slowReplies: readonly Late[], confirming: readonly Late[], responses: Responses): boolean {
+  const { proven, refuted } = compareWithControls(slowReplies, responses);
   // Long pauses may be too rare to occur twice in one confirmation period.
-  const minConfirmed = proven.filter((one) => lengthOf(one) >= PAUSE_MS).length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
-  return (
-    proven.length >= MIN_PROVEN &&
-    compareWithControls(confirming, responses).proven.length >= minConfirmed &&
-    refuted.length * 2 < proven.length
-  );
+  const longPauses = proven.filter((reply) => lengthOf(reply) >= PAUSE_MS);
+  const minConfirmed = longPauses.length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
+  if (proven.length < MIN_PROVEN) return false;
+  const confirmed = compareWithControls(confirming, responses).proven;
+  const isRarelyRefuted = refuted.length * 2 < proven.length;
+  return confirmed.length >= minConfirmed && isRarelyRefuted;
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
-export function isAlwaysSlow({ looks: polls = [], medianMs, replies }: StoreWatch, late: readonly Late[]): boolean {
-  const pollsByKind = Object.values(groupBy(polls, ([, , kind]) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
-  const isAnyKindSlow = pollsByKind.some(
-    (group) => group.filter(([, tookMs]) => isSlow(tookMs, 'redisReply')).length >= NEARLY_ALL * group.length,
-  );
-  return isAnyKindSlow || (isSlow(medianMs, 'redisReply') && late.length >= NEARLY_ALL * (replies - WARM_UP_POLLS));
+export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly Late[]): boolean {
+  const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
+  const pollsByKind = Object.values(groupBy(polls, ({ kind }) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
+  const isAnyKindSlow = pollsByKind.some((group) => group.filter(({ wasSlow }) => wasSlow).length >= NEARLY_ALL * group.length);
+  const isSlowOverall = isSlow(medianMs, 'redisReply') && slowReplies.length >= NEARLY_ALL * (replies - WARM_UP_POLLS);
+  return isAnyKindSlow || isSlowOverall;
 }

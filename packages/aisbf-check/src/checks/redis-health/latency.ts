@@ -12,34 +12,41 @@ import { watchRedis } from './watch.js';
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
 const MIN_LOST_CONNECTIONS = 3;
 
-/** Whether the last 2 polls of Redis (`looks`) failed. */
-const hasStopped = ({ looks = [] }: StoreWatch): boolean => looks.length > 1 && looks.slice(-2).every(([, , , failed]) => failed);
+/** Whether the last 2 polls of Redis failed. */
+const hasStopped = ({ looks: polls = [] }: StoreWatch): boolean =>
+  polls.length > 1 && polls.slice(-2).every(([_sentMs, _tookMs, _kind, failed]) => failed);
 
 /**
  * Judges whether the shared Redis responds in time. It counts as slow only if other requests repeatedly completed during its slow replies,
  * and chats did not. That rules out a busy machine and a slow link from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { watch, late, again, responses, evidence } = yield* watchRedis(ctx, undefined);
+  // A background task (the watch) polls Redis throughout the run. After slow replies it continues for a confirmation period.
+  const { watch, late: slowReplies, again: slowDuringConfirmation, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { replies, medianMs, forMs } = watch;
-  const { times, words } = watch.lost;
-  if (times >= MIN_LOST_CONNECTIONS) {
-    const reason = `Redis refused or closed ${times} connections: ${words.join('; ')}`;
-    return fail('connection-lost', reason, evidence, { words: words.join('; '), tried: times + replies, refused: times, forMs });
+  const { times: lostConnections, words: errorMessages } = watch.lost;
+  if (lostConnections >= MIN_LOST_CONNECTIONS) {
+    const reason = `Redis refused or closed ${lostConnections} connections: ${errorMessages.join('; ')}`;
+    return fail('connection-lost', reason, evidence, {
+      words: errorMessages.join('; '),
+      tried: lostConnections + replies,
+      refused: lostConnections,
+      forMs,
+    });
   }
-  const longestMs = Math.round(Math.max(medianMs, ...late.map(lengthOf)));
-  const data = { late: late.length, replies, medianMs, longestMs, forMs };
-  if (isProvenLate(late, again ?? [], responses)) {
-    const chatsMs = chatTimes(late, responses);
-    const reason = `${late.length} of ${replies} replies from Redis were slow, taking up to ${longestMs} ms`;
+  const longestMs = Math.round(Math.max(medianMs, ...slowReplies.map(lengthOf)));
+  const data = { late: slowReplies.length, replies, medianMs, longestMs, forMs };
+  if (isProvenLate(slowReplies, slowDuringConfirmation ?? [], responses)) {
+    const chatsMs = chatTimes(slowReplies, responses);
+    const reason = `${slowReplies.length} of ${replies} replies from Redis were slow, taking up to ${longestMs} ms`;
     return fail('responds-late', reason, evidence, {
       ...data,
       // If Redis stopped replying, the pattern is one of failures and not of delays.
-      ...(hasStopped(watch) ? {} : { delay: isAlwaysSlow(watch, late) ? 'slow' : 'pauses' }),
-      othersMs: compareWithControls(late, responses).othersMs,
+      ...(hasStopped(watch) ? {} : { delay: isAlwaysSlow(watch, slowReplies) ? 'slow' : 'pauses' }),
+      othersMs: compareWithControls(slowReplies, responses).othersMs,
       ...omitUndefined({ chatsMs }),
     });
   }
-  const note = late.length === 0 ? '' : `; ${late.length} replies were slow, but Redis was not shown to be the cause`;
+  const note = slowReplies.length === 0 ? '' : `; ${slowReplies.length} replies were slow, but Redis was not shown to be the cause`;
   return pass(`Redis responded within ${medianMs} ms for ${forMs} ms${note}`, evidence, data);
 }

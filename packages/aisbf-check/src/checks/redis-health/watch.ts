@@ -13,8 +13,9 @@ import { redisRequest } from '../probes/redis.js';
 import { mayRepeat } from '../scenarios/repeated-reads.js';
 import { isProvenLate, type Late, lateReplies } from './late.js';
 
-// The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` reads what
-// it has seen so far.
+// The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` returns a
+// report of what it has seen so far. If Redis seemed slow, a confirmation period follows, in which the nodes also get "control" requests.
+// Those need no Redis, so they show whether this machine or its network is slow instead.
 
 /** Redis is watched for at least this long, even in a short run. */
 const MIN_WATCH_MS = 500;
@@ -43,28 +44,31 @@ export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisReques
 /** Everything that the watch has seen by the end of a run. */
 export interface WatchSummary {
   readonly watch: StoreWatch;
+  /** All slow replies. */
   readonly late: readonly Late[];
   /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
   readonly again: readonly Late[] | undefined;
+  /** The responses to all probes of the run. */
   readonly responses: Responses;
   readonly evidence: readonly string[];
 }
 
 /** Builds the control requests of a confirmation period. They get the root page, which needs neither Redis nor MySQL. */
-function controlRequests(ctx: CheckContext, first = 0): readonly HttpRequest[] {
+function controlRequests(ctx: CheckContext, firstNumber = 0): readonly HttpRequest[] {
   const nodes = probedNodes(ctx.cluster);
   const { path } = ctx.contract.endpoints.root;
   return Array.from({ length: CONTROLS }, (_, nth) => {
     const to = toNode(nodes[nth % nodes.length]?.id ?? '');
     return {
-      ...getRequest(ctx, { to, bearer: asNobody, path, nth: `beside-redis-${first + nth}`, pauseMs: nth * CONTROL_INTERVAL_MS }),
+      ...getRequest(ctx, { to, bearer: asNobody, path, nth: `beside-redis-${firstNumber + nth}`, pauseMs: nth * CONTROL_INTERVAL_MS }),
       isOptional: true,
     };
   });
 }
 
-function watchIn({ outcome, question }: Observation): StoreWatch {
-  const noResponse = withoutResponse(question, outcome);
+/** Extracts the report from the response to a `watched` command. Ends the test case if there is none. */
+function reportIn({ outcome, question: request }: Observation): StoreWatch {
+  const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) end(noResponse);
   const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
   return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
@@ -73,14 +77,20 @@ function watchIn({ outcome, question }: Observation): StoreWatch {
 /** Whether one long pause or intermittent failures need confirmation. That is done only in a run that may repeat reads. */
 function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, late: readonly Late[]): boolean {
   if (!mayRepeat(ctx) || polls.length === 0) return false;
-  const refusesAll = writes.refused > 0 && writes.refused === writes.tried;
-  return late.some((one) => lengthOf(one) >= PAUSE_MS) || polls.some(([, , kind, failed]) => failed && !(refusesAll && kind === 'writes'));
+  const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
+  const hasLongPause = late.some((reply) => lengthOf(reply) >= PAUSE_MS);
+  const failedKinds = polls.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
+  // Failed writes are not intermittent if Redis refuses all of them.
+  const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
+  return hasLongPause || hasIntermittentFailure;
 }
 
 /** Runs a second confirmation period if needed. Long pauses that are seconds apart occur only once or twice in one period, which is too few. */
 function* confirmAgain(ctx: CheckContext, late: readonly Late[], confirming: readonly Late[]): Judging<Observation | undefined> {
-  if (!mayRepeat(ctx) || !confirming.some((one) => lengthOf(one) >= PAUSE_MS) || isProvenLate(late, confirming, yield* afterAll()))
-    return undefined;
+  const hasLongPause = confirming.some((reply) => lengthOf(reply) >= PAUSE_MS);
+  if (!mayRepeat(ctx) || !hasLongPause) return undefined;
+  const responses = yield* afterAll();
+  if (isProvenLate(late, confirming, responses)) return undefined;
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'a third time'), isOptional: true };
   const [observation] = yield* observeAll([request, ...controlRequests(ctx, CONTROLS)]);
   return observation?.outcome.kind === 'answered' ? observation : undefined;
@@ -88,12 +98,12 @@ function* confirmAgain(ctx: CheckContext, late: readonly Late[], confirming: rea
 
 /** Starts the watch. Ends the test case if Redis does not respond. */
 function* beginWatch(ctx: CheckContext): Judging<Observation> {
-  const begin = watchRequest();
-  const began = yield* observe(begin);
-  const noResponse = withoutResponse(begin, began.outcome);
+  const startRequest = watchRequest();
+  const start = yield* observe(startRequest);
+  const noResponse = withoutResponse(startRequest, start.outcome);
   if (noResponse !== undefined) end(noResponse);
   if (allowed(ctx, 'mutates')) yield* observe(canaryRequest(ctx));
-  return began;
+  return start;
 }
 
 /** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
@@ -102,39 +112,46 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'wa
   yield* beginWatch(ctx);
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
   const observation = yield* observe(request);
-  return observation.outcome.kind === 'answered' ? { watch: watchIn(observation), evidence: [request.key] } : undefined;
+  return observation.outcome.kind === 'answered' ? { watch: reportIn(observation), evidence: [request.key] } : undefined;
 }
 
-/** Watches Redis until all other probes of the run are done, and reads the results (`first`). Ends the test case if Redis does not respond. */
+/**
+ * Watches Redis until all other probes of the run are done. Returns the start of the watch (`began`), the request for its report (`look`)
+ * and that report (`first`). Ends the test case if Redis does not respond.
+ */
 export function* watchUntilRunEnds(
   ctx: CheckContext,
 ): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
   const began = yield* beginWatch(ctx);
   const responses = yield* afterAll();
-  const look = redisRequest({ name: 'watched', afterMs: MIN_WATCH_MS });
-  return { began, look, responses, first: watchIn(yield* observe(look)) };
+  const reportRequest = redisRequest({ name: 'watched', afterMs: MIN_WATCH_MS });
+  return { began, look: reportRequest, responses, first: reportIn(yield* observe(reportRequest)) };
 }
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
 export const watchRedis = shared(
   () => '',
   function* (ctx, _: undefined): Judging<WatchSummary> {
-    const { began, look, first } = yield* watchUntilRunEnds(ctx);
-    const late = lateReplies(first, began.atMs);
-    if (late.length < MIN_LATE_TO_CONFIRM && !needsConfirmation(ctx, first, late))
-      return { watch: first, late, again: undefined, responses: yield* afterAll(), evidence: [look.key] };
+    const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
+    const late = lateReplies(firstReport, start.atMs);
+    if (late.length < MIN_LATE_TO_CONFIRM && !needsConfirmation(ctx, firstReport, late))
+      return { watch: firstReport, late, again: undefined, responses: yield* afterAll(), evidence: [reportRequest.key] };
     const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
     const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
-    const watch = observation === undefined ? first : watchIn(observation);
+    const watch = observation === undefined ? firstReport : reportIn(observation);
     // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
-    const [, , , lastPollFailed] = watch.looks?.at(-1) ?? [];
+    const [_sentMs, _tookMs, _kind, lastPollFailed] = watch.looks?.at(-1) ?? [];
     if (lastPollFailed) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
-    const lateIn = (seen: StoreWatch) => {
-      const all = lateReplies(seen, began.atMs);
-      return { watch: seen, late: all, again: all.filter(({ fromMs }) => fromMs >= (observation?.atMs ?? 0)) };
+    const confirmationStartMs = observation?.atMs ?? 0;
+    const summarize = (report: StoreWatch) => {
+      const slowReplies = lateReplies(report, start.atMs);
+      return { watch: report, late: slowReplies, again: slowReplies.filter(({ fromMs }) => fromMs >= confirmationStartMs) };
     };
-    const secondConfirmation = yield* confirmAgain(ctx, lateIn(watch).late, lateIn(watch).again);
-    const evidence = [...(secondConfirmation === undefined ? [] : [secondConfirmation.question.key]), confirmation.key, look.key];
-    return { ...lateIn(secondConfirmation === undefined ? watch : watchIn(secondConfirmation)), responses: yield* afterAll(), evidence };
+    const summary = summarize(watch);
+    const secondConfirmation = yield* confirmAgain(ctx, summary.late, summary.again);
+    const evidence = [confirmation.key, reportRequest.key];
+    if (secondConfirmation === undefined) return { ...summary, responses: yield* afterAll(), evidence };
+    const finalSummary = summarize(reportIn(secondConfirmation));
+    return { ...finalSummary, responses: yield* afterAll(), evidence: [secondConfirmation.question.key, ...evidence] };
   },
 );

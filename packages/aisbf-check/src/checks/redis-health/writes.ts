@@ -10,24 +10,27 @@ import { cacheEntriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
 import { watchedSoFar, watchRedis, watchUntilRunEnds } from './watch.js';
 
+// Tests whether Redis accepts writes. A background task (the watch) writes temporary canary keys during the run, and keeps the error
+// messages of rejected writes in `writes.words`.
+
 /** Maps the first word of a Redis error to the cause. */
-const CAUSES: readonly (readonly [RegExp, WriteRefusal])[] = [
-  [REDIS_CLUSTER_ERROR, 'cluster'],
-  [/\bOOM\b/, 'full'],
-  [/\bREADONLY\b/, 'read-only'],
-  [/\bMISCONF\b/, 'cannot-save'],
+const CAUSES: readonly { readonly pattern: RegExp; readonly cause: WriteRefusal }[] = [
+  { pattern: REDIS_CLUSTER_ERROR, cause: 'cluster' },
+  { pattern: /\bOOM\b/, cause: 'full' },
+  { pattern: /\bREADONLY\b/, cause: 'read-only' },
+  { pattern: /\bMISCONF\b/, cause: 'cannot-save' },
 ];
 
-/** Errors of the declared account. They do not prove that Redis refuses the nodes' writes. */
+/** Whether an error concerns only this tool's Redis account. Such an error does not prove that Redis refuses the nodes' writes. */
 const isAccountError = (message: string): boolean => ACCOUNT_REJECTED.test(message) || ACCOUNT_DENIED.test(message);
 
 const causeOf = (messages: readonly string[]): WriteRefusal =>
-  CAUSES.find(([pattern]) => messages.some((one) => pattern.test(one)))?.[1] ?? 'unknown';
+  CAUSES.find(({ pattern }) => messages.some((message) => pattern.test(message)))?.cause ?? 'unknown';
 
-/** Returns why Redis rejects writes: from its errors (`words`), or from its INFO fields (`said`) if this run may not write. */
-function refusalOf({ writes, said }: StoreWatch): { readonly cause: WriteRefusal; readonly words: string } | undefined {
+/** Returns why Redis rejects writes: from its error messages, or from its INFO fields if this run may not write. */
+function refusalOf({ writes, said: infoSnapshots }: StoreWatch): { readonly cause: WriteRefusal; readonly words: string } | undefined {
   if (writes.words.length > 0) return { cause: causeOf(writes.words), words: writes.words.join('; ') };
-  const info = said?.now ?? {};
+  const info = infoSnapshots?.now ?? {};
   if (info['role'] === 'slave' && info['slave_read_only'] === '1')
     return { cause: 'read-only', words: `role:slave, slave_read_only:1, master_host:${info['master_host'] ?? '?'}` };
   const [used, max] = [Number(info['used_memory']), Number(info['maxmemory'])];
@@ -39,18 +42,19 @@ function refusalOf({ writes, said }: StoreWatch): { readonly cause: WriteRefusal
 /** Returns a failure if Redis rejected every canary key, for a reason other than this tool's account. */
 function judgeAllRefused(watch: StoreWatch, evidence: readonly string[]): TestResult<RedisHealthKind> | undefined {
   const refusal = refusalOf(watch);
-  const { tried, refused, words } = watch.writes;
-  if (refusal === undefined || refused === 0 || refused < tried || words.some(isAccountError)) return undefined;
+  const { tried, refused, words: errorMessages } = watch.writes;
+  const wereAllRefused = refused > 0 && refused >= tried;
+  if (refusal === undefined || !wereAllRefused || errorMessages.some(isAccountError)) return undefined;
   return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, { ...refusal, tried, refused, forMs: watch.forMs });
 }
 
 /** Fails early if the first canary keys are rejected. A read-only address must wait for the chats, which show whether it is a working replica. */
 function* judgeEarlyRefusal(ctx: CheckContext): Judging<TestResult<RedisHealthKind> | undefined> {
-  const seen = yield* watchedSoFar(ctx);
-  const refused = seen && judgeAllRefused(seen.watch, seen.evidence);
-  if (refused?.data.cause !== 'read-only') return refused;
-  const { first, look, responses } = yield* watchUntilRunEnds(ctx);
-  return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(first, [look.key]);
+  const earlyReport = yield* watchedSoFar(ctx);
+  const failure = earlyReport && judgeAllRefused(earlyReport.watch, earlyReport.evidence);
+  if (failure?.data.cause !== 'read-only') return failure;
+  const { first: report, look: reportRequest, responses } = yield* watchUntilRunEnds(ctx);
+  return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(report, [reportRequest.key]);
 }
 
 /** Judges whether the shared Redis accepts writes. */
@@ -59,9 +63,9 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   if (early !== undefined) return early;
   const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { writes, denied, forMs } = watch;
-  const [first] = writes.words;
-  if (first !== undefined && writes.words.every(isAccountError))
-    return notApplicable('not-permitted', `no canary key: Redis rejected the account in redis.url: ${first}`, evidence, {
+  const [firstError] = writes.words;
+  if (firstError !== undefined && writes.words.every(isAccountError))
+    return notApplicable('not-permitted', `no canary key: Redis rejected the account in redis.url: ${firstError}`, evidence, {
       denied: ['SET'],
     });
   const refusal = refusalOf(watch);

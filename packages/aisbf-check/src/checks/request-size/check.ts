@@ -40,33 +40,42 @@ function* findAcceptedSender(
   return tried;
 }
 
-const passResult = (large: Observation, bytes: number, declared: number): Result =>
-  pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared });
+/** Builds the result for a large request that was accepted. */
+const passResult = (large: Observation, bytes: number, declaredBytes: number): Result =>
+  pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared: declaredBytes });
 
-function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number, first: Observation): Judging<Result> {
-  const { data, what, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, declared, first);
+/** Finds the limit behind a refusal through the balancer, and asks nodes directly to see whether the limit is theirs. */
+function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number, firstRefusal: Observation): Judging<Result> {
+  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, declared, firstRefusal);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
   const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, declared)));
-  const conclusive = direct.filter((one) => httpResponseOf(one) !== undefined && unrelatedFailureOf(one) === undefined);
+  const conclusive = direct.filter(
+    (observation) => httpResponseOf(observation) !== undefined && unrelatedFailureOf(observation) === undefined,
+  );
   if (conclusive.length === 0)
-    return unknown('inconclusive', `${what}; no node responded directly, so the limit may be the balancer's or the nodes'`, evidence, {
+    return unknown('inconclusive', `${limitText}; no node responded directly, so the limit may be the balancer's or the nodes'`, evidence, {
       ...data,
       because: 'no-node-answered',
     });
-  if (!conclusive.some(wasBodyRead)) return fail('size-refused-by-nodes', `${what}; the nodes also reject it directly`, evidence, data);
-  return fail('size-refused', `through the balancer ${what}; the nodes accept it directly`, evidence, data);
+  if (!conclusive.some(wasBodyRead))
+    return fail('size-refused-by-nodes', `${limitText}; the nodes also reject it directly`, evidence, data);
+  return fail('size-refused', `through the balancer ${limitText}; the nodes accept it directly`, evidence, data);
 }
 
-function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declared: number, first: Observation): Judging<Result> {
-  const { data, what, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, declared, first);
-  return fail('size-refused', `on ${node} ${what}`, evidence, data);
+/** Finds the limit behind a refusal by a node. */
+function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declared: number, firstRefusal: Observation): Judging<Result> {
+  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, declared, firstRefusal);
+  return fail('size-refused', `on ${node} ${limitText}`, evidence, data);
 }
 
 /** Returns the request size for each node: the declared size, or less if the total would be too large. */
 const bytesForNode = ({ cluster }: CheckContext, declared: number): number =>
   Math.min(declared, Math.max(SMALL_BODY_BYTES, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
 
-/** Checks that a request of `entry.maxBodyBytes` is accepted. If it is not, the check finds the limit and which component sets it. */
+/**
+ * Checks that a request of the size declared for the balancer (`entry.maxBodyBytes` in the cluster file) is accepted. If it is not, the
+ * check finds the limit and which component sets it.
+ */
 export const requestSize: Check<RequestSizeKind> = defineCheck({
   id: CHECK,
   title: 'the balancer and every node accept requests of the declared size',
@@ -77,28 +86,31 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     if (cluster.entry === undefined) return noneDeclared('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  needs: () => [[]],
+  needs: () => [[]], // The check only reads, so it needs no permission.
+  // There is one test case for the balancer, which has no `node`, and one for each node.
   cells: ({ cluster }) => [{ check: CHECK, entry: 'balancer' }, ...probedNodes(cluster).map(({ id }) => ({ check: CHECK, node: id }))],
   worstCase: ({ node }) => ({ requests: 2 * MAX_SENDERS + SEARCH_REQUESTS + (node === undefined ? MAX_NODES : 0), completions: 0 }),
   *judge({ node }, ctx) {
     const declared = ctx.cluster.entry?.maxBodyBytes;
     if (declared === undefined) return undeclared('maxBodyBytes', 'set entry.maxBodyBytes to test large requests');
     const senders = sendersOf(ctx);
-    const [first] = senders;
-    if (first === undefined) return undeclared('global', 'nodes read a request body only with a valid token');
+    const [firstSender] = senders;
+    if (firstSender === undefined) return undeclared('global', 'nodes read a request body only with a valid token');
     const to = node === undefined ? BALANCER : toNode(node);
     const bytes = node === undefined ? declared : bytesForNode(ctx, declared);
-    const large = yield* observe(sizedChat(ctx, to, first, bytes));
+    const large = yield* observe(sizedChat(ctx, to, firstSender, bytes));
     if (wasBodyRead(large)) return passResult(large, bytes, declared);
     // Each repetition would time out as well.
     if (unrelatedFailureOf(large) === TIMEOUT) end(inconclusiveSizeResult(TIMEOUT, bytes, [large.question.key]));
-    const { identity, small } = yield* findAcceptedSender(ctx, to, senders, first);
+    // The token may be the cause instead of the size, so the large request is retried with a token that works for a small one.
+    const { identity, small } = yield* findAcceptedSender(ctx, to, senders, firstSender);
     if (!wasBodyRead(small))
       return unknown('inconclusive', `a small request is not accepted either: ${describeSizeResponse(small)}`, [small.question.key], {
         because: 'no-node-answered',
       });
     const retry = yield* observe(sizedChat(ctx, to, identity, bytes));
     if (wasBodyRead(retry)) return passResult(retry, bytes, declared);
-    return yield* node === undefined ? judgeBalancer(ctx, identity, bytes, retry) : judgeNode(ctx, node, identity, bytes, retry);
+    if (node === undefined) return yield* judgeBalancer(ctx, identity, bytes, retry);
+    return yield* judgeNode(ctx, node, identity, bytes, retry);
   },
 });

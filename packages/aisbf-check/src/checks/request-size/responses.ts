@@ -17,22 +17,24 @@ const isNodeError = (json: unknown): boolean => nodeErrorSchema.safeParse(json).
 /** These statuses are returned before the body is read. */
 const EARLY_REJECTIONS: readonly number[] = [401, 403, 429];
 export const TOO_LARGE = 413;
+const MAX_QUOTED_CHARS = 80;
 
 /** A cause of failure that has nothing to do with a size limit: its id in the result's data, and its description. */
 interface UnrelatedFailure {
   readonly because: string;
-  readonly words: string;
+  readonly description: string;
 }
 
 /** The statuses that a request of any size may get. */
 const UNRELATED_FAILURES: Readonly<Record<number, UnrelatedFailure>> = {
-  429: { because: 'rate-limited', words: 'this client is rate-limited' },
+  429: { because: 'rate-limited', description: 'this client is rate-limited' },
   // A large request takes longer, so it may time out without hitting a limit.
-  504: { because: 'gateway-timeout', words: 'a proxy gives up waiting for a node' },
+  504: { because: 'gateway-timeout', description: 'a proxy gives up waiting for a node' },
 };
 
-export const TIMEOUT: UnrelatedFailure = { because: 'timeout', words: 'no response came in time' };
+export const TIMEOUT: UnrelatedFailure = { because: 'timeout', description: 'no response came in time' };
 
+/** Returns the cause if a request failed for a reason other than its size. */
 export function unrelatedFailureOf(observation: Observation): UnrelatedFailure | undefined {
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isTimeout(outcome.class)) return TIMEOUT;
@@ -40,26 +42,28 @@ export function unrelatedFailureOf(observation: Observation): UnrelatedFailure |
 }
 
 /** Returns the result for a failure that neither proves nor excludes a size limit. */
-export const inconclusiveSizeResult = ({ because, words }: UnrelatedFailure, declared: number, evidence: readonly string[]): ProbeResult =>
-  unknown('inconclusive', `a request of ${declared} bytes failed, but that proves no size limit: ${words}`, evidence, {
+export const inconclusiveSizeResult = (
+  { because, description }: UnrelatedFailure,
+  declared: number,
+  evidence: readonly string[],
+): ProbeResult =>
+  unknown('inconclusive', `a request of ${declared} bytes failed, but that proves no size limit: ${description}`, evidence, {
     because,
     declared,
   });
 
-/** Whether a node read the whole request. The proof is its JSON error about the unknown model in the body. */
+/** Whether a node read the whole request. The request names an unknown model on purpose, so a node's JSON error proves that it was read. */
 export function wasBodyRead(observation: Observation): boolean {
   const http = httpResponseOf(observation);
-  return (
-    http !== undefined &&
-    http.status < 500 &&
-    ![...EARLY_REJECTIONS, TOO_LARGE].includes(http.status) &&
-    isNodeError(responseView(http).json)
-  );
+  if (http === undefined || http.status >= 500) return false;
+  if (http.status === TOO_LARGE || EARLY_REJECTIONS.includes(http.status)) return false;
+  return isNodeError(responseView(http).json);
 }
 
-/** Describes a response in a few words, for a reason. */
+/** Describes a response in a few words, for the message of a test result. */
 export function describeSizeResponse(observation: Observation): string {
-  const { status, words } = readResponse(observation.question, observation.outcome);
-  if (status !== undefined) return `HTTP ${status} ${shortened(words, 80)}`.trim();
-  return observation.outcome.kind === 'unanswered' ? `no response (${observation.outcome.class})` : 'not sent';
+  const { question: request, outcome } = observation;
+  const { status, words: bodyText } = readResponse(request, outcome);
+  if (status !== undefined) return `HTTP ${status} ${shortened(bodyText, MAX_QUOTED_CHARS)}`.trim();
+  return outcome.kind === 'unanswered' ? `no response (${outcome.class})` : 'not sent';
 }

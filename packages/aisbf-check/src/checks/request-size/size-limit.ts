@@ -9,6 +9,8 @@ import type { RequestSizeKind } from './kind.js';
 import { describeSizeResponse, inconclusiveSizeResult, TOO_LARGE, unrelatedFailureOf, wasBodyRead } from './responses.js';
 import { SMALL_BODY_BYTES, sizedChat } from './sized-chat.js';
 
+// Finds the real limit on request bodies after a request of the size that the cluster file declares was refused.
+
 /** The declared size is divided by these numbers to narrow down the real limit. */
 const DIVISORS = [2, 4, 16, 64, 256] as const;
 /** The refused size is repeated, because a broken connection or a node that is down also makes a request fail. */
@@ -34,33 +36,43 @@ export function* findSizeLimit(
   ctx: CheckContext,
   to: Destination,
   identity: Identity,
-  declared: number,
-  first: Observation,
+  declaredBytes: number,
+  firstRefusal: Observation,
 ): Judging<SizeLimit> {
-  const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, declared, nth + 1));
-  const smaller = DIVISORS.map((divisor) => Math.max(SMALL_BODY_BYTES, Math.floor(declared / divisor)));
-  const observations = [
-    first,
-    ...(yield* observeAll(repetitions)),
-    ...(yield* observeAll([...new Set(smaller)].map((bytes) => sizedChat(ctx, to, identity, bytes, 1)))),
-  ];
+  const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, declaredBytes, nth + 1));
+  const smallerSizes = new Set(DIVISORS.map((divisor) => Math.max(SMALL_BODY_BYTES, Math.floor(declaredBytes / divisor))));
+  const smallerRequests = [...smallerSizes].map((bytes) => sizedChat(ctx, to, identity, bytes, 1));
+  const repeatedObservations = yield* observeAll(repetitions);
+  const smallerObservations = yield* observeAll(smallerRequests);
+  const observations = [firstRefusal, ...repeatedObservations, ...smallerObservations];
   const evidence = observations.map(({ question: request }) => request.key);
-  const refusals = observations.filter((one) => !wasBodyRead(one) && unrelatedFailureOf(one) === undefined);
-  const [unrelated] = observations.flatMap((one) => unrelatedFailureOf(one) ?? []);
-  // A node that refuses a large request closes the connection before it has read it, and the balancer reports only that.
-  const isExplicit = refusals.some((one) => httpResponseOf(one)?.status === TOO_LARGE);
-  if (unrelated !== undefined && !isExplicit) end(inconclusiveSizeResult(unrelated, declared, evidence));
-  const accepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));
-  const refused = Math.min(...bytesOf(refusals));
+  const refusals = observations.filter((observation) => !wasBodyRead(observation) && unrelatedFailureOf(observation) === undefined);
+  const unrelatedFailure = observations.map(unrelatedFailureOf).find((failure) => failure !== undefined);
+  // A 413 proves a limit even if other requests failed for unrelated reasons, such as a time-out.
+  // Other refusals are less clear: a node that refuses a large request closes the connection, and the balancer reports only that.
+  const hasExplicitRefusal = refusals.some((refusal) => httpResponseOf(refusal)?.status === TOO_LARGE);
+  if (unrelatedFailure !== undefined && !hasExplicitRefusal) end(inconclusiveSizeResult(unrelatedFailure, declaredBytes, evidence));
+  const largestAccepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));
+  const smallestRefused = Math.min(...bytesOf(refusals));
   // With a limit, every accepted size is below every refused one. With an intermittent failure it is not.
-  if (accepted === 0 || accepted >= refused)
+  if (largestAccepted === 0 || largestAccepted >= smallestRefused)
     end(
-      unknown('inconclusive', `requests of up to ${declared} bytes fail, but not from a certain size on, so no limit is proven`, evidence, {
-        because: 'intermittent',
-        declared,
-      }),
+      unknown(
+        'inconclusive',
+        `requests of up to ${declaredBytes} bytes fail, but not from a certain size on, so no limit is proven`,
+        evidence,
+        {
+          because: 'intermittent',
+          declared: declaredBytes,
+        },
+      ),
     );
-  const data = { declared, accepted, refused, response: describeSizeResponse(refusals[0] ?? first) };
-  const what = `a request of ${refused} bytes gets ${data.response}, while one of ${accepted} bytes is accepted; ${declared} bytes are declared`;
-  return { data, what, evidence };
+  const data = {
+    declared: declaredBytes,
+    accepted: largestAccepted,
+    refused: smallestRefused,
+    response: describeSizeResponse(refusals[0] ?? firstRefusal),
+  };
+  const description = `a request of ${smallestRefused} bytes gets ${data.response}, while one of ${largestAccepted} bytes is accepted; ${declaredBytes} bytes are declared`;
+  return { data, what: description, evidence };
 }

@@ -11,6 +11,7 @@ import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-l
 
 const CHECK = 'revocation';
 
+/** Says what a node must do after each change to the token, and how to treat a response that fits neither the old nor the new state. */
 const tokenChangeRules: ChangeRules = {
   expectations: {
     added: 'know a new token',
@@ -18,9 +19,9 @@ const tokenChangeRules: ChangeRules = {
     'switched-on': 'know a token that was switched on again',
     deleted: 'reject a deleted token',
   } satisfies Record<ChangeName, string>,
-  judgeUnexpected: ({ node, ask: send }, status) =>
+  judgeUnexpected: ({ node, ask: pollRequest }, status) =>
     status >= 200 && status < 300
-      ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [send.key], {
+      ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [pollRequest.key], {
           because: 'authentication-off',
           status,
         })
@@ -40,7 +41,8 @@ export const revocation: Check<ChangeKind> = defineCheck({
     if (missing !== undefined) return noneDeclared(missing);
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
-  needs: () => [['mutates']],
+  needs: () => [['mutates']], // Changing the token needs the permission to write.
+  // There is one test case for each node. All of them share one series of changes, so its cost is counted once.
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   sharesCost: () => 'series',
   worstCase: (_testCase, ctx) => ({
@@ -49,9 +51,8 @@ export const revocation: Check<ChangeKind> = defineCheck({
   }),
   *judge({ node = '' }, ctx) {
     if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('this check adds and removes a token in the database');
-    const series = yield* watchedToken(ctx, changeNames);
-    return series === undefined
-      ? needMissing('a user', 'the dedicated test user is not in the declared database')
-      : yield* judgeChanges(series, node, tokenChangeRules);
+    const changesProbe = yield* watchedToken(ctx, changeNames);
+    if (changesProbe === undefined) return needMissing('a user', 'the dedicated test user is not in the declared database');
+    return yield* judgeChanges(changesProbe, node, tokenChangeRules);
   },
 });

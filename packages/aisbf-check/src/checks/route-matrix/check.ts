@@ -19,13 +19,17 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return ctx.cluster.routes.length === 0 ? noneDeclared('routes') : undefined;
   },
-  needs: () => [['spends']],
+  needs: () => [['spends']], // Chats need the permission to spend tokens.
+  // There is one test case for each combination of route, identity and destination.
   cells: (ctx) => chatCases(ctx, CHECK, ctx.cluster.routes),
+  // Each test case is a single chat, so a small budget may skip some of them.
   isChatOfEach: true,
   worstCase: (testCase, ctx) => chatCost(ctx, testCase),
+  // This splits the maximum cost, so that the listings which all test cases read are counted once.
   worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
-    return (yield* routeChat(ctx, testCase)).verdict;
+    const { verdict: result } = yield* routeChat(ctx, testCase);
+    return result;
   },
 });

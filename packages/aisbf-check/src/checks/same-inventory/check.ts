@@ -5,18 +5,20 @@ import { builtInItems } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 import { readRotationsListedEmpty } from './empty-rotations.js';
 
-const agreement = agreementCheck({
+const baseCheck = agreementCheck({
   id: 'same-inventory',
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
+  // This is the reason to report if there are no items.
   none: 'the contract lists nothing to compare',
 });
 
 /** Compares the listings of all nodes. Each test case covers one listing (`part`) on one node. */
 export const sameInventory: Check<AgreementKind> = {
-  ...agreement,
+  ...baseCheck,
   *judge(testCase, ctx) {
-    const result = yield* agreement.judge(testCase, ctx);
+    const result = yield* baseCheck.judge(testCase, ctx);
+    // These extra reads do not change the result. They give the later diagnosis the details of rotations that list no model.
     if (testCase.part === 'rotations' && testCase.node !== undefined) yield* attempt(readRotationsListedEmpty(ctx, testCase.node));
     return result;
   },

@@ -8,8 +8,8 @@ import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
 /**
- * Returns a JMESPath expression that selects the ids of the user's own entries. It excludes the global entries that an administrator also
- * sees, and test rotations (named with `MARK`) that the check `config-convergence` could not remove because a node went down.
+ * Returns a JMESPath expression that selects the ids of the user's own entries from an object that maps ids (`[0]`) to entries (`[1]`).
+ * It excludes the global entries that an administrator also sees, and test rotations that the check `config-convergence` left behind.
  */
 const userIdsIn = (list: string): string =>
   `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${TEST_ROTATION_PREFIX}')][0])`;
@@ -17,22 +17,23 @@ const USER_MODEL_IDS = `sort(data[?source != 'global' && !contains(id, '${TEST_R
 
 interface Listing {
   readonly id: string;
+  /** The JMESPath expression that selects what is compared. */
   readonly project: string;
-  /** The column and table that store the listing. Without them, the listing is compared between the nodes. */
-  readonly rows?: readonly [column: string, table: string];
+  /** Where the database stores the listed ids. Without it, the listing is compared between the nodes. */
+  readonly storage?: { readonly table: string; readonly column: string };
 }
 
-/** The listings under a user's path. Only ids are compared, because AISBF lists no other provider field correctly (docs/internals/aisbf 1.4). */
+/** The listings of a user. Only ids are compared, as AISBF lists no other provider field correctly (see section docs/internals/aisbf 1.4). */
 const LISTINGS: readonly Listing[] = [
-  { id: 'providers', project: userIdsIn('providers'), rows: ['provider_id', 'user_providers'] },
-  { id: 'rotations', project: userIdsIn('rotations'), rows: ['rotation_id', 'user_rotations'] },
-  { id: 'autoselects', project: userIdsIn('autoselects'), rows: ['autoselect_id', 'user_autoselects'] },
+  { id: 'providers', project: userIdsIn('providers'), storage: { table: 'user_providers', column: 'provider_id' } },
+  { id: 'rotations', project: userIdsIn('rotations'), storage: { table: 'user_rotations', column: 'rotation_id' } },
+  { id: 'autoselects', project: userIdsIn('autoselects'), storage: { table: 'user_autoselects', column: 'autoselect_id' } },
   { id: 'models', project: USER_MODEL_IDS },
 ];
 
-function itemOf(ctx: CheckContext, { id, username = '' }: Identity, { id: item, project, rows }: Listing): AgreementItem {
-  const path = item === 'models' ? 'models' : item;
-  const [column, table] = rows ?? [];
+/** Describes how to read one listing as the user, and whether it must match database rows or agree between the nodes. */
+function comparisonItemFor(ctx: CheckContext, { id: identityId, username = '' }: Identity, listing: Listing): AgreementItem {
+  const { table, column } = listing.storage ?? {};
   const isInDatabase = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
   const expectation = isInDatabase
     ? {
@@ -41,8 +42,8 @@ function itemOf(ctx: CheckContext, { id, username = '' }: Identity, { id: item, 
       }
     : { expect: 'agree' as const };
   return {
-    item: { id: item, request: `GET /api/u/{username}/${path}`, as: id, project, ...expectation },
-    reader: { kind: 'identity', id },
+    item: { id: listing.id, request: `GET /api/u/{username}/${listing.id}`, as: identityId, project: listing.project, ...expectation },
+    reader: { kind: 'identity', id: identityId },
     ...(isInDatabase ? { params: [username] } : {}),
   };
 }
@@ -52,10 +53,12 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
-    // Reading a user's listings freezes what a node knows of that user until it restarts (docs/internals/aisbf 8, 12.H).
+    // Reading a user's listings freezes that user's configuration on a node until it restarts (see sections docs/internals/aisbf 8, 12.H).
     const user = testUserOf(ctx.cluster);
-    return user === undefined ? [] : LISTINGS.map((listing) => itemOf(ctx, user, listing));
+    return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },
+  // This is the reason to report if there are no items.
   none: `needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node; ${declarationHint('testUser')}`,
+  // Each test case names the identity that reads the listing.
   namesReader: true,
 });

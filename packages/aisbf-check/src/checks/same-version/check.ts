@@ -3,20 +3,22 @@ import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
-/** Compares `GET /version` with the release in the cluster file, or between the nodes if the file declares none. */
+/** Describes what to compare: the field `version` of `GET /version`, read with a global token. */
 function versionItem({ cluster, contract }: CheckContext): AgreementItem {
   const { method, path } = contract.endpoints.version;
-  const declared = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };
+  const expectation = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };
   return {
-    item: { id: 'version', request: `${method} ${path}`, project: 'version', ...declared },
+    item: { id: 'version', request: `${method} ${path}`, project: 'version', ...expectation },
     reader: { kind: 'global' },
     endpoint: 'version',
   };
 }
 
+/** Compares each node's version with the release in the cluster file, or with the other nodes if the file declares none. */
 export const sameVersion: Check<AgreementKind> = agreementCheck({
   id: 'same-version',
   title: 'every node runs the declared release, or that of the majority',
   items: (ctx) => [versionItem(ctx)],
+  // This is the reason to report if there are no items.
   none: 'the contract has no version to compare',
 });

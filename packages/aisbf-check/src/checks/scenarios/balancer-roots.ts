@@ -5,9 +5,12 @@ import { probedNodes } from '../core/nodes.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { connectionRequests } from './new-connections.js';
 
+// Builds the `GET /` ("root") requests that show how the balancer spreads traffic, and the direct requests to compare them with.
+
+const SINGLE_NODE_REQUESTS = 3;
 /** The accepted probability that a fair balancer sends no request to one of its nodes. */
 const MAX_MISS_PROBABILITY = 0.001;
-/** A pattern must repeat this many times to count as periodic. One round covers all nodes and 1 unknown upstream. */
+/** A pattern must repeat this many times to count as periodic. One period covers all nodes, plus 1 in case of an undeclared upstream. */
 const MIN_PERIODS = 6;
 /** With 1 node and 1 bad upstream every second request fails. It takes this many requests to rule out chance. */
 const MIN_SEQUENTIAL_REQUESTS = 16;
@@ -20,13 +23,15 @@ const MAX_SEQUENTIAL_REQUESTS = 60;
  * The result is the smallest m that brings this to 0.1%, but at least 2n, which is twice what a round robin needs.
  */
 export function requestsToReachAllNodes(nodes: number): number {
-  if (nodes <= 1) return 3;
+  if (nodes <= 1) return SINGLE_NODE_REQUESTS;
   return Math.max(2 * nodes, Math.ceil(Math.log(MAX_MISS_PROBABILITY / nodes) / Math.log(1 - 1 / nodes)));
 }
 
 /** Returns how many requests are sent one at a time, so that their order can be analyzed. */
-const sequenceLength = (nodes: number): number =>
-  Math.min(MAX_SEQUENTIAL_REQUESTS, Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToReachAllNodes(nodes), MIN_PERIODS * (nodes + 1)));
+function sequenceLength(nodes: number): number {
+  const wantedLength = Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToReachAllNodes(nodes), MIN_PERIODS * (nodes + 1));
+  return Math.min(MAX_SEQUENTIAL_REQUESTS, wantedLength);
+}
 
 /** Builds a `GET /` through the balancer on a new connection. */
 export const balancerRootRequest = (ctx: CheckContext, nth: number | string): HttpRequest =>
@@ -35,9 +40,12 @@ export const balancerRootRequest = (ctx: CheckContext, nth: number | string): Ht
 /** Builds all `GET /` requests through the balancer. The first ones are marked `inTurn`, so the runner sends them one at a time. */
 export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
   const nodes = probedNodes(ctx.cluster).length;
-  const sequence = sequenceLength(nodes);
-  const count = Math.max(sequence, requestsToReachAllNodes(nodes));
-  return Array.from({ length: count }, (_, nth) => ({ ...balancerRootRequest(ctx, nth), ...(nth < sequence ? { inTurn: true } : {}) }));
+  const sequentialCount = sequenceLength(nodes);
+  const count = Math.max(sequentialCount, requestsToReachAllNodes(nodes));
+  return Array.from({ length: count }, (_, nth) => ({
+    ...balancerRootRequest(ctx, nth),
+    ...(nth < sequentialCount ? { inTurn: true } : {}),
+  }));
 });
 
 /** Builds a `GET /` to a node directly. */

@@ -12,6 +12,8 @@ import { sqlRequest } from '../probes/sql.js';
 import { providerEndpoint } from './cached-chat.js';
 import type { Reading } from './endpoint.js';
 
+// Computes the Redis key of a cached chat response. The key contains the provider's endpoint (its URL), which must be looked up first.
+
 /** An identity and a model whose chat writes an entry to the response cache. */
 export interface CachedModel {
   readonly identity: Identity;
@@ -29,6 +31,7 @@ export function userEndpointRequest({ identity, model }: CachedModel): SqlReques
 
 const endpointRow = z.looseObject({ endpoint: z.string() });
 
+/** Reads the endpoint of a user's provider from the database. Ends the test case if that is not possible. */
 function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
   if (ctx.cluster.mysql === undefined) end(undeclared('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
   const request = userEndpointRequest(chat);
@@ -48,7 +51,8 @@ function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Readin
 export function* cacheKeyEndpoint(ctx: CheckContext, node: string, chat: CachedModel): Judging<Reading<string>> {
   const { model } = chat;
   if (model.kind === 'user-provider') return yield* readUserEndpoint(ctx, chat);
-  return model.kind === 'provider' ? yield* providerEndpoint(ctx, toNode(node), model.id) : { value: '', evidence: [] };
+  if (model.kind === 'provider') return yield* providerEndpoint(ctx, toNode(node), model.id);
+  return { value: '', evidence: [] };
 }
 
 /** Returns the key under which the declared Redis stores the response to a chat. */

@@ -13,6 +13,8 @@ import { endpointOf, type Reading } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { NO_CHAT_ENDPOINT, prepareChat } from './send-chat.js';
 
+// Sends a chat and then looks in Redis for the entry that the node wrote to the response cache.
+
 /** How long to wait for the cache entry. A node sends the response before it writes the entry. */
 const CACHE_WRITE_TIMEOUT_MS = 2000;
 
@@ -30,6 +32,7 @@ export interface CachedChat {
 /** A key to look for after the chat. */
 export interface Entry {
   readonly key: string;
+  /** Whether to wait for the key to appear, or to read it only once. */
   readonly until: Until;
 }
 
@@ -38,15 +41,15 @@ export interface Entry {
  * knows the route. Ends the test case if the chat cannot or must not be sent.
  */
 export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
-  const { buildRequest, ways } = yield* prepareChat(ctx, { to, chat });
+  const { buildRequest, ways: chatTargets } = yield* prepareChat(ctx, { to, chat });
   const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
-  const targetName = to.kind === 'neighbour' ? to.name : destinationName(to);
+  const destination = to.kind === 'neighbour' ? to.name : destinationName(to);
   let firstRejected: CachedChat | undefined;
-  for (const target of ways) {
+  for (const target of chatTargets) {
     const request = buildRequest(to, target);
     if (request === undefined) continue;
     const bracket = bracketRequest({
-      title: `response-cache entry of a chat through ${targetName}`,
+      title: `response-cache entry of a chat through ${destination}`,
       effect: 'spends',
       factors: request.factors,
       stimuli: [request],
@@ -54,8 +57,9 @@ export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entr
     });
     const { outcome } = yield* observe(bracket);
     const sent = { chat: request, bracket, outcome };
-    const meaning = outcome.kind === 'answered' ? yield* meaningOf(request) : undefined;
-    if (meaning === undefined || !isWrongTarget(meaning)) return sent;
+    if (outcome.kind !== 'answered') return sent;
+    const interpretation = yield* meaningOf(request);
+    if (interpretation === undefined || !isWrongTarget(interpretation)) return sent;
     firstRejected ??= sent;
   }
   return firstRejected ?? end(NO_CHAT_ENDPOINT);
@@ -77,9 +81,11 @@ export function whyNoTtl(sent: CachedChat, nth = 0): ProbeResult {
   return noResponse ?? unknown('store-unreachable', 'Redis did not respond', [sent.bracket.key, sent.chat.key]);
 }
 
-/** Builds a scan for the cache keys of the same messages under any prefix. */
-export const anyPrefixScanRequest = (key: string): RedisRequest =>
-  redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(/\|msgs:([^|]*)/.exec(key)?.[1] ?? '')}|*` });
+/** Builds a scan for the cache keys of the same messages under any prefix. A key holds the hash of its messages as `|msgs:HASH|`. */
+export function anyPrefixScanRequest(key: string): RedisRequest {
+  const messagesHash = /\|msgs:([^|]*)/.exec(key)?.[1] ?? '';
+  return redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(messagesHash)}|*` });
+}
 
 /** Returns a provider's endpoint as this destination lists it. It is part of the cache key. Ends the test case if the provider is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {

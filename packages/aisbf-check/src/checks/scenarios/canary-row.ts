@@ -11,6 +11,9 @@ import { bracketRequest } from '../probes/bracket.js';
 import { tokenProbe, toNode } from '../probes/http.js';
 import { tokenRow } from '../probes/token-row.js';
 
+// A canary row is a temporary API token that this tool inserts into the declared database. A node that accepts the token uses that database.
+// A "bracket" is one probe with ordered steps: `setup`, the reads in `before`, the requests under test (`stimuli`), and `teardown`.
+
 /** Builds one probe for all nodes: it inserts a token row into the declared database, tries the token on every node, and deletes the row. */
 function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   const row = tokenRow(ctx, identity, 'shared-database');
@@ -24,14 +27,14 @@ function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   });
 }
 
-/** Returns the column `n` of the first row of a SQL result, or undefined if there is none. */
+/** Returns the result of a `SELECT COUNT(*) AS n` query, or undefined if there is none. */
 export function countOf(outcome: Outcome | undefined): number | undefined {
   if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
-  const n = outcome.answer.rows[0]?.['n'];
-  return n === undefined || n === null ? undefined : Number(n);
+  const count = outcome.answer.rows[0]?.['n'];
+  return count === undefined || count === null ? undefined : Number(count);
 }
 
-/** Returns the key that the cluster file lacks for a canary row, or undefined if it lacks none. */
+/** Returns the setting that the cluster file lacks for a canary row, or undefined if nothing is missing. */
 export function missingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
   if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
@@ -47,15 +50,16 @@ export interface Canary {
 }
 
 /** Whether no row was inserted because the database lacks the user. Such a probe proves nothing about the nodes. */
-const isUserMissing = ({ outcome }: Observation): boolean =>
-  outcome.kind === 'answered' &&
-  outcome.answer.kind === 'bracket' &&
-  countOf(outcome.answer.before[0]) === 0 &&
-  outcome.answer.problems.length === 0;
+function isUserMissing({ outcome }: Observation): boolean {
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return false;
+  const { before, problems } = outcome.answer;
+  const insertedRows = countOf(before[0]);
+  return insertedRows === 0 && problems.length === 0;
+}
 
 /**
- * Inserts a canary row (a temporary token of the dedicated test user) and tries the token on every node. Returns undefined if writes are not
- * allowed or not configured, or if the database lacks that user.
+ * Inserts a canary row for the dedicated test user and tries the token on every node. Returns undefined if writes are not allowed or not
+ * configured, or if the database lacks that user. The cache key is constant, so this happens once in a run.
  */
 export const canaryRow = shared(
   () => '',

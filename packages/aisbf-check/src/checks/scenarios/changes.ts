@@ -8,6 +8,9 @@ import { withoutResponse } from '../core/without-response.js';
 import { rowVanished } from './canary-row.js';
 import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
 
+// Evaluates a convergence probe, which makes changes one after the other (such as revoking a token) and polls the nodes after each.
+// A `Watcher` describes the poll of one node: its request (`ask`), and how to recognize the old state (`meanwhile`) and the new one.
+
 /** The result codes and data of checks that change shared state and expect every node to show the change. */
 export interface ChangeKind {
   readonly code: 'change-not-seen' | 'row-vanished';
@@ -40,54 +43,57 @@ export interface ChangeRules {
 /** Returns when a node showed each of the changes. */
 const timingsOf = (changes: readonly Change[], outcomes: readonly ChangeOutcome[], node: string): ChangeKind['data']['changes'] =>
   changes.map(({ name }) => {
-    const shown = outcomes.find((one) => one.name === name)?.watched.find((one) => one.node === node)?.shown;
-    return { change: name, shownMs: shown?.cameMs ?? null };
+    const changeOutcome = outcomes.find((outcome) => outcome.name === name);
+    const polling = changeOutcome?.watched.find((polled) => polled.node === node);
+    return { change: name, shownMs: polling?.shown?.cameMs ?? null };
   });
 
 const matchedNoRow = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
 
 /** Returns the result for a change that could not be made, or undefined if it was made. */
-function judgeFailedWrite({ make }: Change, outcome: Outcome): ProbeResult | undefined {
-  const noResponse = withoutResponse(make, outcome);
+function judgeFailedWrite({ make: writeRequest }: Change, outcome: Outcome): ProbeResult | undefined {
+  const noResponse = withoutResponse(writeRequest, outcome);
+  // A write that fails says nothing about the nodes, so it is inconclusive rather than a failure.
   if (noResponse !== undefined) return noResponse.status === 'fail' ? { ...noResponse, status: 'unknown' } : noResponse;
   if (outcome.kind !== 'answered') return undefined;
   const { answer: response } = outcome;
-  if (matchedNoRow(outcome)) return unknown('query-failed', 'the statement matched no row', [make.key]);
+  if (matchedNoRow(outcome)) return unknown('query-failed', 'the statement matched no row', [writeRequest.key]);
   if (response.kind === 'http' && (response.status < 200 || response.status > 299))
-    return unknown('query-failed', `the change got status ${response.status}`, [make.key], { status: response.status });
+    return unknown('query-failed', `the change got status ${response.status}`, [writeRequest.key], { status: response.status });
   return undefined;
 }
 
 /**
  * Judges a node that did not show a change.
- * @param lastMs when the node was last polled
+ * @param lastPollMs how long after the change the node was last polled
  */
 function* judgeMissedChange(
   { name, withinMs }: Change,
   watcher: Watcher,
-  lastMs: number,
+  lastPollMs: number,
   rules: ChangeRules,
 ): Judging<TestResult<ChangeKind>> {
   const { node, ask: pollRequest, meanwhile: oldState } = watcher;
-  // The last response of each watcher is recorded by itself, so this sends nothing.
-  const { http, reading, observation } = yield* sendUnlessRateLimited(pollRequest);
+  // The probe has already recorded the response to the last poll, so this call only looks it up.
+  const { http, reading: interpretation, observation } = yield* sendUnlessRateLimited(pollRequest);
   const { status } = http;
   const evidence = [pollRequest.key];
   if (shows(pollRequest, observation.outcome, oldState)) {
-    if (lastMs < withinMs)
+    if (lastPollMs < withinMs)
       return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
-    const excuse = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);
-    if (excuse !== undefined) return excuse;
+    const explanation = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);
+    if (explanation !== undefined) return explanation;
     const reason = `${node} did not ${rules.expectations[name] ?? `show ${name}`} within ${withinMs / 1000} s`;
     return fail('change-not-seen', reason, evidence, { change: name, status });
   }
   const unexpected = rules.judgeUnexpected?.(watcher, status);
   if (unexpected !== undefined) return unexpected;
-  const { refusal } = reading;
+  const { refusal } = interpretation;
   if (rules.requiresAccess === true && refusal !== undefined)
     return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
   const statusReason = `${node} returned ${status} to the request for the change`;
+  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong.
   return status === 200 || status === 403
     ? fail('garbage', `${statusReason}, with an unexpected body`, evidence, { status })
     : fail('unexpected-status', statusReason, evidence, { status });
@@ -101,15 +107,15 @@ function* judgeFirstMissed(
   rules: ChangeRules,
 ): Judging<TestResult<ChangeKind> | undefined> {
   for (const change of changes) {
-    const done = outcomes.find(({ name }) => name === change.name);
-    if (done === undefined) return notEvaluated('withheld', `${change.name} was not tried`, [], { because: 'not-asked' });
-    const failed = judgeFailedWrite(change, done.made);
-    if (failed !== undefined) return failed;
-    const watcher = change.watchers.find((one) => one.node === node);
-    const watched = done.watched.find((one) => one.node === node);
-    if (watcher === undefined || watched === undefined)
+    const changeOutcome = outcomes.find(({ name }) => name === change.name);
+    if (changeOutcome === undefined) return notEvaluated('withheld', `${change.name} was not tried`, [], { because: 'not-asked' });
+    const writeFailure = judgeFailedWrite(change, changeOutcome.made);
+    if (writeFailure !== undefined) return writeFailure;
+    const watcher = change.watchers.find((candidate) => candidate.node === node);
+    const polling = changeOutcome.watched.find((candidate) => candidate.node === node);
+    if (watcher === undefined || polling === undefined)
       return notEvaluated('withheld', `${node} was not probed`, [], { because: 'not-asked' });
-    if (watched.shown === undefined) return yield* judgeMissedChange(change, watcher, watched.lastMs, rules);
+    if (polling.shown === undefined) return yield* judgeMissedChange(change, watcher, polling.lastMs, rules);
   }
   return undefined;
 }
@@ -123,13 +129,13 @@ export function* judgeChanges(request: ConvergenceRequest, node: string, rules: 
     return unknown('inconclusive', 'the changes got no usable response', [request.key], { because: 'foreign-answer' });
   const { changes } = request;
   const { changes: outcomes } = outcome.answer;
-  // The first statement inserted the row that the others change.
+  // The first change inserts a row. If a later statement matches no row, something else has deleted that row.
   if (outcomes.slice(1).some((change) => matchedNoRow(change.made))) return rowVanished(request.key);
   const withinMs = changes[0]?.withinMs ?? 0;
-  const pollKeys = changes.flatMap(({ watchers }) => watchers.flatMap((one) => (one.node === node ? [one.ask.key] : [])));
-  const result: TestResult<ChangeKind> =
-    (yield* resultOf(judgeFirstMissed(changes, outcomes, node, rules))) ??
-    pass(`${node} shows every change within ${withinMs / 1000} s`, pollKeys);
+  const nodeWatchers = changes.flatMap(({ watchers }) => watchers).filter((watcher) => watcher.node === node);
+  const pollKeys = nodeWatchers.map(({ ask: pollRequest }) => pollRequest.key);
+  const missed = yield* resultOf(judgeFirstMissed(changes, outcomes, node, rules));
+  const result: TestResult<ChangeKind> = missed ?? pass(`${node} shows every change within ${withinMs / 1000} s`, pollKeys);
   const data = { withinMs, changes: timingsOf(changes, outcomes, node), ...result.data };
   return { ...result, evidence: [...result.evidence, request.key], data };
 }

@@ -10,6 +10,9 @@ import { answered, type Response } from '../core/responses.js';
 import { fail, pass, unknown, withData } from '../core/results.js';
 import { knownMaybeNodes } from './root-traffic.js';
 
+// Turns the response to a chat into a test result. The "meaning" of a response is its classification, such as `completed` or `in-cooldown`.
+// Rotations and autoselects are groups of models from which a node chooses.
+
 /** The result codes of chats, in addition to those of any probe. */
 export type ChatCode =
   | 'route-unknown'
@@ -27,6 +30,7 @@ export type ChatData = {
   readonly meaning: ChatMeaning['code'];
   /** The name of the upstream exactly as the balancer's header gives it. */
   readonly servedRaw: string;
+  /** The declared node that this name refers to. */
   readonly servedNode: string;
   readonly servedProvider: string;
   readonly failedProviders: readonly string[];
@@ -70,11 +74,12 @@ const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, C
   garbage: 'garbage',
 };
 
-/** Returns the upstream that served a response. Omits an unknown name that may be an alias of any node. */
+/** Returns the upstream that the balancer says served a response. A name that may be an alias of a declared node is left out. */
 function* servedData(ctx: CheckContext, { servedBy }: HttpResponse): Judging<Pick<Partial<ChatData>, 'servedRaw' | 'servedNode'>> {
   if (servedBy === undefined) return {};
   if (servedBy.node !== undefined) return { servedRaw: servedBy.raw, servedNode: servedBy.node };
-  return (yield* knownMaybeNodes(ctx)).has(servedBy.raw) ? {} : { servedRaw: servedBy.raw };
+  const possibleNodeAliases = yield* knownMaybeNodes(ctx);
+  return possibleNodeAliases.has(servedBy.raw) ? {} : { servedRaw: servedBy.raw };
 }
 
 function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse): Judging<Data> {
@@ -92,6 +97,13 @@ function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse):
   };
 }
 
+/** Returns whether the provider (`upstream`) or a limit on this client caused the failure, if the code shows that. */
+function originOf(code: ChatMeaning['code']): Pick<Data, 'by'> {
+  if (code === 'upstream-rate-limited' || code === 'upstream-garbled') return { by: 'upstream' };
+  return code === 'client-rate-limited' ? { by: 'client' } : {};
+}
+
+/** Returns the result of a chat that did not complete. A provider in cooldown was not tried, so that is inconclusive. */
 function judgeFailedChat(
   meaning: ChatMeaning,
   code: Exclude<ChatMeaning['code'], 'completed'>,
@@ -100,9 +112,7 @@ function judgeFailedChat(
 ): TestResult<ChatKind> {
   const reason = `the chat did not complete (${code}): ${meaning.detail}`;
   if (RESULT_CODES[code] === 'in-cooldown') return unknown('in-cooldown', reason, evidence, data);
-  const isCausedByUpstream = code === 'upstream-rate-limited' || code === 'upstream-garbled';
-  const origin = isCausedByUpstream ? { by: 'upstream' } : code === 'client-rate-limited' ? { by: 'client' } : {};
-  return fail(RESULT_CODES[code], reason, evidence, { ...data, ...origin });
+  return fail(RESULT_CODES[code], reason, evidence, { ...data, ...originOf(code) });
 }
 
 const MAX_QUOTED_CHARS = 200;
@@ -111,37 +121,38 @@ const MAX_QUOTED_CHARS = 200;
 const quoted = ({ text = '' }: ChatMeaning): string =>
   JSON.stringify(text.length > MAX_QUOTED_CHARS ? `${text.slice(0, MAX_QUOTED_CHARS)}…` : text);
 
-/** Compares a response with a route's `expect`. Returns the result code, the reason and further data. */
+/** Compares a response with a route's `expect`. The code is `ok` if they match. */
 function compareWithExpectation(
   ctx: CheckContext,
-  { http, view }: Response,
+  { http, view: parsedResponse }: Response,
   meaning: ChatMeaning,
   expect: Expectation,
-): readonly [ProbeCode, string, Data?] {
+): { readonly code: ProbeCode; readonly reason: string; readonly data?: Data } {
   if (http.status !== expect.status) {
     const received = meaning.code === 'completed' ? String(http.status) : `${http.status} (${meaning.detail})`;
-    return ['unexpected-status', `status ${received} instead of ${expect.status}`, { unmet: 'status', expected: expect.status, received }];
+    const reason = `status ${received} instead of ${expect.status}`;
+    return { code: 'unexpected-status', reason, data: { unmet: 'status', expected: expect.status, received } };
   }
   const schema = expect.schema === undefined ? undefined : ctx.contract.schemas[expect.schema];
-  if (http.incomplete === true) return ['garbage', 'the response does not match the schema'];
-  if (schema !== undefined && view.json !== undefined && !schema.safeParse(view.json).success)
-    return [
-      'garbage',
-      'the response does not match the schema',
-      { unmet: 'schema', expected: expect.schema ?? '', received: 'a completion' },
-    ];
-  if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
-    return ['garbage', 'a stream was requested, but the response is not a stream'];
+  if (http.incomplete === true) return { code: 'garbage', reason: 'the response does not match the schema' };
+  if (schema !== undefined && parsedResponse.json !== undefined && !schema.safeParse(parsedResponse.json).success)
+    return {
+      code: 'garbage',
+      reason: 'the response does not match the schema',
+      data: { unmet: 'schema', expected: expect.schema ?? '', received: 'a completion' },
+    };
+  if (expect.streaming === true && !parsedResponse.contentType.startsWith('text/event-stream'))
+    return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };
   if (expect.content !== undefined && !new RegExp(expect.content).test(meaning.text ?? ''))
-    return [
-      'unexpected-content',
-      `the response ${quoted(meaning)} does not match ${expect.content}`,
-      { unmet: 'content', expected: expect.content, received: quoted(meaning) },
-    ];
-  return ['ok', expect.prompt === undefined ? 'the chat completed as expected' : `the response was ${quoted(meaning)}`];
+    return {
+      code: 'unexpected-content',
+      reason: `the response ${quoted(meaning)} does not match ${expect.content}`,
+      data: { unmet: 'content', expected: expect.content, received: quoted(meaning) },
+    };
+  return { code: 'ok', reason: expect.prompt === undefined ? 'the chat completed as expected' : `the response was ${quoted(meaning)}` };
 }
 
-/** A node gives these responses on purpose. They show no failure of a component when a route expects another rejection. */
+/** A node gives these responses on purpose. If a route expects a different rejection, that is an unmet expectation and not an outage. */
 export const REJECTIONS: readonly ChatMeaning['code'][] = [
   'refused',
   'route-unknown',
@@ -168,10 +179,11 @@ export function* chatResult(
   const { meaning } = reading;
   const evidence = [request.key];
   const data = { ...extra, ...(yield* chatData(ctx, meaning, http)) };
-  if (expect.status !== 200 && http.status === expect.status) return pass(`status ${http.status}, as the route expects`, evidence, data);
-  const isOtherRejection = expect.status !== 200 && REJECTIONS.includes(meaning.code) && !reading.isFromGateway;
+  const expectsRejection = expect.status !== 200;
+  if (expectsRejection && http.status === expect.status) return pass(`status ${http.status}, as the route expects`, evidence, data);
+  const isOtherRejection = expectsRejection && REJECTIONS.includes(meaning.code) && !reading.isFromGateway;
   if (meaning.code !== 'completed' && !isOtherRejection) return judgeFailedChat(meaning, meaning.code, evidence, data);
-  const [code, reason, mismatchData] = compareWithExpectation(ctx, response.value, meaning, expect);
+  const { code, reason, data: mismatchData } = compareWithExpectation(ctx, response.value, meaning, expect);
   return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...mismatchData });
 }
 

@@ -4,6 +4,9 @@ import type { Refusal } from '../../model/refusal.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 
+// AISBF offers a model under different paths and names, depending on the caller's role. Each pair of path and model name is a "target".
+// The "meaning" of a response is its classification, such as `completed` or `route-unknown`.
+
 const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-unknown', 'provider-unknown', 'model-malformed']);
 const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
 
@@ -17,19 +20,20 @@ export function* meaningOf(request: HttpRequest): Judging<ChatMeaning | undefine
   return response.kind === 'value' ? response.value.reading.meaning : undefined;
 }
 
-/** Builds a chat for one target, which is a pair of path and model name. */
+/** Builds a chat for one target. */
 export type ChatRequestBuilder = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
 
 /** A chat that was sent to one target, and the meaning of its response. */
 export interface ChatAttempt {
   readonly target: ChatTarget;
+  /** The request that was sent. */
   readonly question: HttpRequest;
   readonly meaning: ChatMeaning | undefined;
 }
 
 /**
- * AISBF offers a model under different paths and names, depending on the caller's role. This tries those targets in order and returns the
- * first attempt that is not rejected as a wrong target, or the first attempt if all are. Returns undefined if there is no target.
+ * Tries the targets in order and returns the first attempt that is not rejected as a wrong target, or the first attempt if all are.
+ * Returns undefined if there is no target.
  */
 export function* tryChatTargets(
   to: Destination,
@@ -37,10 +41,10 @@ export function* tryChatTargets(
   buildRequest: ChatRequestBuilder,
 ): Judging<ChatAttempt | undefined> {
   let firstRejected: ChatAttempt | undefined;
-  for (const way of targets) {
-    const request = buildRequest(to, way);
+  for (const target of targets) {
+    const request = buildRequest(to, target);
     if (request === undefined) continue;
-    const tried: ChatAttempt = { target: way, question: request, meaning: yield* meaningOf(request) };
+    const tried: ChatAttempt = { target: target, question: request, meaning: yield* meaningOf(request) };
     if (tried.meaning === undefined || !isWrongTarget(tried.meaning)) return tried;
     firstRejected ??= tried;
   }

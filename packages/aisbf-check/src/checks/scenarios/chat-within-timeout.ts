@@ -9,20 +9,28 @@ import { timeoutsOf } from '../probes/request-timeouts.js';
 import type { Chat } from './identity-chat.js';
 
 /**
- * Returns the chat by which a route is judged. The runner waits longer for a chat that may be queued behind another one, but it cannot tell
- * which of the two blocks the node. So a chat that outlasted the user's time-out is sent again, alone on its node.
+ * Returns the chat request on which a route's result is based: `original`, or a repetition of it.
+ *
+ * The runner extends the time-out of a chat that may be queued behind another chat on its node. So a chat can succeed although it took longer
+ * than the user's time-out, and the other chat may be to blame. Such a chat is sent again while nothing else runs on the node.
  */
-export function* chatWithinTimeout(ctx: CheckContext, route: Route, chat: Chat, first: HttpRequest): Judging<HttpRequest> {
-  // The check `latency` repeats a late chat itself.
-  if (!hasChosenTimeout(ctx.cluster.limits, route) || first.chat === undefined || first.chat.lateAfterMs !== undefined) return first;
-  const observation = yield* observe(first);
+export function* chatWithinTimeout(ctx: CheckContext, route: Route, chat: Chat, original: HttpRequest): Judging<HttpRequest> {
+  if (!hasChosenTimeout(ctx.cluster.limits, route) || original.chat === undefined) return original;
+  // If the route has a latency limit, the check `latency` already repeats a late chat.
+  if (original.chat.lateAfterMs !== undefined) return original;
+  const observation = yield* observe(original);
   const http = httpResponseOf(observation);
-  const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, first);
-  if (http?.status !== 200 || (http.headersMs <= headersTimeoutMs.ms && observation.durationMs <= requestTimeoutMs.ms)) return first;
-  const { providers, sentinel, mayEndEarly } = first.chat;
-  const again = chatRequest(ctx, { ...chat, to: first.to, providers, mayEndEarly, nth: 'alone', ...(sentinel && { sentinel }) });
-  if (again?.chat === undefined) return first;
-  const alone: HttpRequest = { ...again, isOptional: true, chat: { ...again.chat, confirms: first.key } };
-  const { outcome } = yield* observe(alone);
-  return outcome.kind === 'withheld' && outcome.because === 'not-asked' ? first : alone;
+  const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, original);
+  if (http?.status !== 200) return original;
+  const wasInTime = http.headersMs <= headersTimeoutMs.ms && observation.durationMs <= requestTimeoutMs.ms;
+  if (wasInTime) return original;
+  // The repetition keeps the settings with which the runner protects the providers.
+  const { providers, sentinel, mayEndEarly } = original.chat;
+  const rebuilt = chatRequest(ctx, { ...chat, to: original.to, providers, mayEndEarly, nth: 'alone', ...(sentinel && { sentinel }) });
+  if (rebuilt?.chat === undefined) return original;
+  const repetition: HttpRequest = { ...rebuilt, isOptional: true, chat: { ...rebuilt.chat, confirms: original.key } };
+  const { outcome } = yield* observe(repetition);
+  // A replayed record of an earlier version does not contain the repetition.
+  const wasNeverSent = outcome.kind === 'withheld' && outcome.because === 'not-asked';
+  return wasNeverSent ? original : repetition;
 }

@@ -14,12 +14,9 @@ const BLOCKED_STATUSES: readonly number[] = [401, 403, 404, 405];
 export function* closedDashboards(ctx: CheckContext, account: DashboardAccount): Judging<ProbeResult | undefined> {
   const requests = probedNodes(ctx.cluster).map(({ id }) => loginRequest(ctx, id, account));
   const logins = yield* together(requests.map((request) => attempt(answered(request))));
-  if (!logins.every((login) => login.kind === 'value' && BLOCKED_STATUSES.includes(login.value.http.status))) return undefined;
+  const isBlockedEverywhere = logins.every((login) => login.kind === 'value' && BLOCKED_STATUSES.includes(login.value.http.status));
+  if (!isBlockedEverywhere) return undefined;
   const reason = 'something in front of the nodes closes the dashboard to this machine';
-  return notApplicable(
-    'inconclusive',
-    reason,
-    requests.map(({ key }) => key),
-    { because: 'closed' },
-  );
+  const evidence = requests.map(({ key }) => key);
+  return notApplicable('inconclusive', reason, evidence, { because: 'closed' });
 }

@@ -15,6 +15,7 @@ import { sendRoots } from './root-request.js';
 // Many balancers expose only the API paths. Their root page belongs to another service, redirects or is closed, which is not a fault.
 // The checks then send an empty chat instead of `GET /`. A node rejects it as invalid, so it reaches no provider.
 
+/** A token that is limited to the MCP endpoints cannot chat. */
 const mayChat = ({ scope }: Identity): boolean => scope !== 'mcp';
 
 /** Returns the first declared identity that may chat, if any. */
@@ -32,28 +33,39 @@ export function balancerChats(ctx: CheckContext): readonly HttpRequest[] {
   }));
 }
 
-/** Builds the same empty chat for a node directly. */
+/** Builds the same empty chat for a node directly. The list is empty if no identity may chat. */
 export function directChat(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   return caller === undefined ? [] : [emptyChat(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
 }
 
-const isServed = ({ http, verdict }: RootRequest): boolean => http !== undefined && verdict === undefined;
+const isServed = ({ http, verdict: failure }: RootRequest): boolean => http !== undefined && failure === undefined;
+
+/** Whether a balancer may produce this status or connection error on purpose, to close a path. */
+function mayBeDeliberate(outcome: number | string | undefined): boolean {
+  if (typeof outcome !== 'number') return outcome === 'closed';
+  return outcome === 503 || (outcome < 500 && outcome !== 429);
+}
 
 /** Whether the nodes serve their root page directly, while the balancer consistently responds with something else. */
-export function* isRootClosed(ctx: CheckContext, balanced: readonly RootRequest[], direct: readonly RootRequest[]): Judging<boolean> {
-  if (!direct.some(isServed) || balanced.some(isServed)) return false;
-  if (areInterceptedByGateway(balanced)) return true;
-  // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer. In that case chats fail as well.
-  const outcomes = new Set(balanced.map(({ http, lost }) => http?.status ?? (lost === 'reset' ? 'closed' : lost)));
+export function* isRootClosed(ctx: CheckContext, viaBalancer: readonly RootRequest[], direct: readonly RootRequest[]): Judging<boolean> {
+  if (!direct.some(isServed) || viaBalancer.some(isServed)) return false;
+  if (areInterceptedByGateway(viaBalancer)) return true;
+  // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer. One empty chat decides: it reaches a node
+  // only if the balancer works. A reset connection counts as a closed one.
+  const outcomes = new Set(
+    viaBalancer.map(({ http, lost: networkError }) => http?.status ?? (networkError === 'reset' ? 'closed' : networkError)),
+  );
   const [outcome] = outcomes;
-  const isOnPurpose = typeof outcome === 'number' ? (outcome < 500 && outcome !== 429) || outcome === 503 : outcome === 'closed';
-  if (outcomes.size > 1 || !isOnPurpose) return false;
+  if (outcomes.size > 1 || !mayBeDeliberate(outcome)) return false;
   const chats = yield* sendRoots(ctx, balancerChats(ctx).slice(0, 1));
   return chats.some(({ http }) => http !== undefined && validationErrorSchema.safeParse(responseView(http).json).success);
 }
 
-/** Whether a gateway rejects the empty chats as malformed, which they are. A gateway that returns the same status for the root rejects everything. */
+/**
+ * Whether a gateway in front of the nodes validates chats itself, and rejects the empty ones as malformed. The status must differ from that
+ * of `GET /`, because otherwise the gateway simply rejects everything.
+ */
 export const areValidatedInFront = (chats: readonly RootRequest[], root: RootRequest): boolean =>
   areInterceptedByGateway(chats) &&
   chats.every(({ reading: { status } }) => (status === 400 || status === 422) && status !== root.reading.status);

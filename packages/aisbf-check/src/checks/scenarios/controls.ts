@@ -9,6 +9,10 @@ import { completingRoutes, identityOf } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 
+// A rotation is a group of models (its members) from which a node chooses. A control chat calls the provider of one member directly, to show
+// whether that provider works.
+
+/** An identity, and the model name with which it calls a provider directly. */
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 
 const canCall = (ctx: CheckContext, { identity, model }: Caller): boolean =>
@@ -30,6 +34,7 @@ const declaredCallers = oncePer((ctx: CheckContext): Readonly<Partial<Record<str
 /** Returns the possible callers of a member, best first: declared routes with the member's model, other declared routes, then any identity. */
 function rankedCallers(ctx: CheckContext, to: Destination, member: Member): readonly Caller[] {
   const model: ModelRef = { kind: 'provider', id: member.provider, model: member.model };
+  // A neighbour is another environment, where only the identity of its declared `probe` is valid.
   if (to.kind === 'neighbour') {
     const probe = ctx.cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     return probe === undefined ? [] : [{ identity: probe.identity, model }];
@@ -40,8 +45,10 @@ function rankedCallers(ctx: CheckContext, to: Destination, member: Member): read
   return [...declared.toSorted((a, b) => modelRank(a) - modelRank(b)), ...usersLast.map((identity) => ({ identity, model }))];
 }
 
+/** Builds the control chat for a member, with the best caller that the destination accepts. The list is empty if nobody can call it. */
 function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
   const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
+  // If the destination rejects every caller, the best one is used anyway.
   let chosen = candidates[0];
   for (const caller of candidates) {
     if (yield* isIdentityRejected(ctx, to, caller.identity)) continue;
@@ -54,11 +61,13 @@ function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging
 }
 
 /**
- * Builds the control chats of a rotation: one direct chat for each provider among its members, which shows whether that provider works.
- * A declared direct route is reused if there is one. Otherwise the first suitable identity requests `provider/model`. A provider that no
- * identity can call directly gets no control.
+ * Builds the control chats of a rotation, one for each provider among its members. A declared direct route is reused if there is one.
+ * Otherwise the first suitable identity requests `provider/model`. A provider that no identity can call directly gets no control chat.
  */
 export function* controlsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
-  const firstMemberPerProvider = [...new Map(members.toReversed().map((member) => [member.provider, member])).values()].toReversed();
-  return (yield* together(firstMemberPerProvider.map((member) => controlOf(ctx, to, member)))).flat();
+  // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
+  const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));
+  const firstMemberPerProvider = [...memberByProvider.values()].toReversed();
+  const chats = yield* together(firstMemberPerProvider.map((member) => controlOf(ctx, to, member)));
+  return chats.flat();
 }

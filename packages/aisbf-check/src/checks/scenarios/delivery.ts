@@ -16,15 +16,17 @@ export interface DeliveryKind {
 }
 
 /**
- * A node repeats the padding 3 times in its response. The small padding passes firewalls that inspect 8 kB. The large one yields more than
- * the 64 kB that proxies buffer.
+ * A long response is provoked by an invalid chat with padding, which the node repeats 3 times in its error. The small padding passes
+ * firewalls that inspect 8 kB. The large one yields more than the 64 kB that proxies buffer.
  */
 export const PADDING_BYTES = 3000;
 const LARGE_PADDING_BYTES = 24_000;
 /** A single response may be truncated by a restart, so a failure must repeat. */
 const ATTEMPTS = 3;
-/** There are 3 variants, and each attempt also sends a control request. */
-export const DELIVERY_REQUESTS = 3 * 2 * ATTEMPTS;
+const MAX_VARIANTS = 3;
+/** Each attempt sends the request under test and a control, which is the same request without compression or padding. */
+const REQUESTS_PER_ATTEMPT = 2;
+export const DELIVERY_REQUESTS = MAX_VARIANTS * REQUESTS_PER_ATTEMPT * ATTEMPTS;
 
 /** One kind of response to test, and the code that is reported if it is unreadable. */
 interface Variant {
@@ -40,9 +42,11 @@ const withGzip = (request: HttpRequest): HttpRequest => ({
   headers: { 'accept-encoding': 'gzip' },
 });
 
+/** Gives a repetition its own key, because requests with equal keys are sent only once. */
 const repeated = (request: HttpRequest, nth: number): HttpRequest =>
   nth === 0 ? request : { ...request, key: `${request.key} attempt ${nth + 1}` };
 
+/** Returns the variants to test: a short compressed response, and, if an identity may chat, a long one with and without compression. */
 function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[] {
   const root = (to: Destination): HttpRequest => getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path });
   const compressed = (control: Variant['control']): Variant => ({
@@ -71,14 +75,14 @@ export const deliveryRequests = (ctx: CheckContext, to: Destination): readonly H
   variantsFor(ctx, to).map(({ request }) => ({ ...request(to), isOptional: true }));
 
 /** Returns why a client cannot read a JSON response. Returns undefined if it is readable, or if it failed for an unrelated reason. */
-function defectOf({ http, lost }: Exchange): string | undefined {
-  if (lost === 'body-timeout') return 'the body stalls';
+function defectOf({ http, lost: networkError }: Exchange): string | undefined {
+  if (networkError === 'body-timeout') return 'the body stalls';
   if (http === undefined || !responseView(http).contentType.includes('json')) return undefined;
   if (http.incomplete === true) return `the connection ends after ${Buffer.byteLength(http.body)} bytes`;
   if (http.undecodable === true) return `the header says ${http.headers['content-encoding']}, and the body is not`;
-  return http.truncated || responseView(http).json !== undefined
-    ? undefined
-    : `the body is not valid JSON (${http.body.length} characters)`;
+  // `truncated` means that this tool cut the body off at its own size limit, which is no defect.
+  if (http.truncated || responseView(http).json !== undefined) return undefined;
+  return `the body is not valid JSON (${http.body.length} characters)`;
 }
 
 function* send(request: HttpRequest): Judging<Exchange> {
@@ -87,6 +91,7 @@ function* send(request: HttpRequest): Judging<Exchange> {
 
 const isReadable = ({ http }: Exchange): boolean => http !== undefined && (http.truncated || responseView(http).json !== undefined);
 
+/** Returns a failure if every attempt is unreadable while its control is readable, and the nodes behind a balancer are not to blame. */
 function* judgeVariant(
   { code, request, control }: Variant,
   to: Destination,
@@ -97,11 +102,16 @@ function* judgeVariant(
   for (const [nth, attempt] of attempts.entries()) {
     const exchange = yield* send(attempt);
     defect = defectOf(exchange);
-    if (defect === undefined || (code === 'truncated' && exchange.http?.undecodable === true)) return undefined;
-    if (!isReadable(yield* send(repeated(control(to), nth)))) return undefined;
+    if (defect === undefined) return undefined;
+    // A body that cannot be decoded is an encoding problem and not a truncation.
+    if (code === 'truncated' && exchange.http?.undecodable === true) return undefined;
+    const controlExchange = yield* send(repeated(control(to), nth));
+    if (!isReadable(controlExchange)) return undefined;
   }
   const direct = yield* together(backendNodes.map((node) => send(request(node))));
-  if (direct.some((one) => defectOf(one) !== undefined) || (direct.length > 0 && !direct.some(isReadable))) return undefined;
+  const isDefectOnNode = direct.some((exchange) => defectOf(exchange) !== undefined);
+  const isUnreadableOnAllNodes = direct.length > 0 && !direct.some(isReadable);
+  if (isDefectOnNode || isUnreadableOnAllNodes) return undefined;
   const responseKind = code === 'truncated' ? 'long responses' : 'responses to requests that accept gzip';
   const where = to.kind === 'balancer' ? 'through the balancer' : `of ${destinationName(to)}`;
   const directNote = direct.length === 0 ? '' : '; the nodes deliver them directly';

@@ -15,6 +15,9 @@ import type { AgreementKind } from './kind.js';
 import { alignWithRows } from './rows.js';
 import { type ItemOnNode, itemValue } from './value.js';
 
+// Builds checks that compare "items" across nodes. An item is a GET request and the part of its response that matters. Its `expect` says
+// what that part must match: the other nodes (`agree`), a declared value (`equal`) or the result of a SQL query (`rows`).
+
 /** Compares a node's value with the rows that the item's SQL statement returns. */
 function* judgeRows(
   ctx: CheckContext,
@@ -36,7 +39,7 @@ function* judgeRows(
 export interface AgreementOptions {
   readonly id: string;
   readonly title: string;
-  /** Returns the items to compare. An item is a GET request and the part of its response that matters. */
+  /** Returns the items to compare. */
   readonly items: (ctx: CheckContext) => readonly AgreementItem[];
   /** The reason why the check does not apply if there are no items. */
   readonly none: string;
@@ -45,36 +48,40 @@ export interface AgreementOptions {
 }
 
 /** Builds a check that reads items from every node and compares them: between nodes, with a declared value, or with database rows. */
-export function agreementCheck({ id, title, items, none, namesReader = false }: AgreementOptions): Check<AgreementKind> {
+export function agreementCheck({ id, title, items, none: noItemsReason, namesReader = false }: AgreementOptions): Check<AgreementKind> {
   // A single node cannot be compared with other nodes, but it can be compared with declared values and rows.
   const applicableItems = oncePer((ctx: CheckContext) =>
     items(ctx).filter(({ item }) => item.expect !== 'agree' || probedNodes(ctx.cluster).length > 1),
   );
   const itemsById = oncePer((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
 
-  const valueOn = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
-  const comparison = shared(
+  // `shared` caches by the given key, so each value is read once and each item is compared once for all test cases.
+  const readValue = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
+  const compareAcrossNodes = shared(
     ({ item }: AgreementItem) => item.id,
     function* (ctx, subject) {
       const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
-        return { node, read: yield* attempt(valueOn(ctx, { node, subject })) };
+        return { node, read: yield* attempt(readValue(ctx, { node, subject })) };
       });
       return yield* comparisonOf(ctx, yield* together(reads));
     },
   );
 
+  /** Evaluates one item on one node. The `part` of the test case is the item's id. */
   function* judgeItem({ node = '', part = '' }: TestCase, ctx: CheckContext): Judging<TestResult<AgreementKind>> {
     const subject = itemsById(ctx).get(part);
     if (subject === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = subject;
-    const read = yield* attempt(valueOn(ctx, { node, subject }));
+    const read = yield* attempt(readValue(ctx, { node, subject }));
+    // If the read failed, `verdict` holds the test result that says why.
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
-    const nodeValue: NodeItemValue = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
+    const { value, evidence } = read.value;
+    const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };
     if (nodeValue.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
     if (item.expect === 'equal') return judgeAgainst(nodeValue, toJson(item.value), 'declared');
     if (item.expect === 'rows') return yield* judgeRows(ctx, subject, nodeValue);
-    return judgeAgree(nodeValue, yield* comparison(ctx, subject));
+    return judgeAgree(nodeValue, yield* compareAcrossNodes(ctx, subject));
   }
 
   return defineCheck({
@@ -84,11 +91,12 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
     severity: 'error',
     version: 1,
     notApplicable(ctx) {
-      if (items(ctx).length === 0) return none;
+      if (items(ctx).length === 0) return noItemsReason;
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
       return applicableItems(ctx).length === 0 ? 'agreement needs two nodes, and only one is probed' : undefined;
     },
-    needs: () => [[]],
+    needs: () => [[]], // The check only reads, so it needs no permission.
+    // There is one test case for each node and item.
     cells: (ctx) =>
       probedNodes(ctx.cluster).flatMap((node) =>
         applicableItems(ctx).map(({ item, reader }) => ({
@@ -98,6 +106,7 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
           part: item.id,
         })),
       ),
+    // The cost is counted once for each item: every node gets the request and a test of each global token, and MySQL may get 1 query.
     sharesCost: ({ part }) => part,
     worstCase: (_testCase, ctx) => ({
       requests: probedNodes(ctx.cluster).length * (1 + globalIdentities(ctx.cluster).length) + 1,

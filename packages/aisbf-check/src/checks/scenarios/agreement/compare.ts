@@ -10,18 +10,26 @@ import type { Reading } from '../endpoint.js';
 import type { AgreementKind } from './kind.js';
 import { containsAll, structuralDiff } from './structural-diff.js';
 
+// Compares the values that nodes return for one item, such as their list of models. The majority is counted in processes, because several
+// declared nodes may turn out to be the same process.
+
 /**
- * Maps nodes that are one process to the first of them in the cluster file. It uses only what the check `separate-processes` has found in
- * this run. Nodes that are not in the map count as separate processes.
+ * Maps the nodes that share a process to the first of them in the cluster file. It sends nothing, and uses only what the check
+ * `separate-processes` has found in this run. Nodes that are not in the map count as separate processes.
  */
 const processByNode = shared(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
     const states = yield* withoutSending(ctx, (readOnlyCtx) => separations(readOnlyCtx, undefined));
-    return new Map([...states].flatMap(([node, state]) => (state.kind === 'one-process' ? [[node, state.nodes[0] ?? node] as const] : [])));
+    const firstNodeOfProcess = new Map<string, string>();
+    for (const [node, state] of states) {
+      if (state.kind === 'one-process') firstNodeOfProcess.set(node, state.nodes[0] ?? node);
+    }
+    return firstNodeOfProcess;
   },
 );
 
+/** The nodes that return the same value. */
 interface Group {
   readonly value: Json;
   readonly nodes: readonly string[];
@@ -31,12 +39,15 @@ interface Group {
 
 /** The values that all nodes return for one item. Computed once for all test cases of the item. */
 export interface Comparison {
-  /** The number of nodes that were probed, of nodes that returned a value, and of processes behind the latter. */
+  /** The number of nodes that were probed. */
   readonly asked: number;
+  /** The number of nodes that returned a value. */
   readonly answered: number;
+  /** The number of processes behind the nodes that returned a value. */
   readonly processes: number;
   /** The nodes grouped by value, largest group first. */
   readonly groups: readonly Group[];
+  /** Maps each node to its group. */
   readonly groupOf: ReadonlyMap<string, Group>;
 }
 
@@ -56,7 +67,8 @@ export interface NodeValue {
 /** Compares the values of the nodes, and ignores nodes that returned none. */
 export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
   const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
-  return compareValues(values, reads.length, yield* processByNode(ctx, undefined));
+  const processOf = yield* processByNode(ctx, undefined);
+  return compareValues(values, reads.length, processOf);
 }
 
 /**
@@ -68,14 +80,14 @@ export function compareValues(
   probedCount: number,
   processOf: ReadonlyMap<string, string> = new Map(),
 ): Comparison {
-  const byText = new Map<string, { readonly value: Json; readonly nodes: string[] }>();
+  const groupsByJson = new Map<string, { readonly value: Json; readonly nodes: string[] }>();
   for (const { node, value } of values) {
     const canonical = stringify(value);
-    const group = byText.get(canonical) ?? { value, nodes: [] };
+    const group = groupsByJson.get(canonical) ?? { value, nodes: [] };
     group.nodes.push(node);
-    byText.set(canonical, group);
+    groupsByJson.set(canonical, group);
   }
-  const groups = [...byText.values()]
+  const groups = [...groupsByJson.values()]
     .map((group): Group => ({ ...group, processes: new Set(group.nodes.map((node) => processOf.get(node) ?? node)).size }))
     .toSorted((a, b) => b.processes - a.processes);
   return {
@@ -95,40 +107,40 @@ export interface NodeItemValue extends Reading<Json> {
 
 /** Passes if a node has the same value as the majority of the nodes. */
 export function judgeAgree({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
-  const { asked: sent, answered, groups } = comparison;
-  if (answered > 1 && comparison.processes === 1) {
+  const { asked: probedCount, answered: respondingCount, groups } = comparison;
+  if (respondingCount > 1 && comparison.processes === 1) {
     const reason = `all nodes that respond are one process, so ${node} has no other node to compare ${item} with`;
     return unknown('inconclusive', reason, evidence, { item, because: 'one-process' });
   }
-  if (answered < 2) {
+  if (respondingCount < 2) {
     const reason = `only ${node} responds, so there is no other node to compare ${item} with`;
     return unknown('inconclusive', reason, evidence, { item, because: 'nobody-to-compare-with' });
   }
-  const [largest] = groups;
-  if (groups.length === 1 || largest === undefined)
-    return pass(`${answered} of ${sent} nodes respond and agree on ${item}`, evidence, { item });
-  if (largest.processes * 2 <= comparison.processes) {
+  const [largestGroup] = groups;
+  if (groups.length === 1 || largestGroup === undefined)
+    return pass(`${respondingCount} of ${probedCount} nodes respond and agree on ${item}`, evidence, { item });
+  if (largestGroup.processes * 2 <= comparison.processes) {
     const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
     return fail('differs-no-majority', `the nodes differ on ${item}, and no value has a majority`, evidence, data);
   }
   const nodeGroup = comparison.groupOf.get(node);
-  if (nodeGroup === largest) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largest.nodes });
-  const diff = structuralDiff(largest.value, value);
+  if (nodeGroup === largestGroup) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largestGroup.nodes });
+  const diff = structuralDiff(largestGroup.value, value);
   const data = {
     item,
     value: truncated(value),
-    majorityNodes: largest.nodes,
+    majorityNodes: largestGroup.nodes,
     nodes: nodeGroup?.nodes ?? [node],
     diff,
-    hasOnlyMore: containsAll(value, largest.value),
+    hasOnlyMore: containsAll(value, largestGroup.value),
   };
-  return fail('differs', `${node} differs from ${largest.nodes.join(', ')} on ${item}: ${diff.join('; ')}`, evidence, data);
+  return fail('differs', `${node} differs from ${largestGroup.nodes.join(', ')} on ${item}: ${diff.join('; ')}`, evidence, data);
 }
 
-/** Passes if a node has the expected value. `source` says in the reason where that value comes from, such as "declared". */
-export function judgeAgainst({ item, node, value, evidence }: NodeItemValue, declared: Json, source: string): TestResult<AgreementKind> {
-  if (stringify(value) === stringify(declared)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
-  const diff = structuralDiff(declared, value);
-  const data = { item, value: truncated(value), declared: truncated(declared), diff };
+/** Passes if a node has the expected value. `source` names the origin of that value in the message, such as "declared". */
+export function judgeAgainst({ item, node, value, evidence }: NodeItemValue, expected: Json, source: string): TestResult<AgreementKind> {
+  if (stringify(value) === stringify(expected)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
+  const diff = structuralDiff(expected, value);
+  const data = { item, value: truncated(value), declared: truncated(expected), diff };
   return fail('not-as-declared', `${node} has ${item} different from ${source}: ${diff.join('; ')}`, evidence, data);
 }

@@ -7,6 +7,7 @@ export type Reader = { readonly kind: 'nobody' } | { readonly kind: 'global' } |
 
 /** Something to compare between nodes. Built-in items also name the endpoint whose schema the response must match. */
 export interface AgreementItem {
+  /** The request, the JMESPath expression that selects the part to compare (`project`), and what that part must match. */
   readonly item: ConsistencyItem;
   readonly reader: Reader;
   readonly endpoint?: EndpointId;
@@ -14,11 +15,14 @@ export interface AgreementItem {
   readonly params?: readonly SqlValue[];
 }
 
-/** Sorts the members of a rotation, because their order in the configuration files does not matter. */
+/** Sorts the members of a rotation (a named group of models), because their order in the configuration files does not matter. */
 const SORTED_MEMBERS =
   "sort_by([1].models[*].{provider: provider_id, model: name, weight: weight}, &join('/', [provider, model, to_string(weight)]))";
 
-/** Response ids, `created` and fetch times may differ between nodes, so each projection keeps only what clients depend on. */
+/**
+ * Response ids and timestamps may differ between nodes, so each JMESPath expression (`project`) keeps only what clients depend on.
+ * `from_items(items(@)[*].[[0], X])` maps each value of an object to X. There `[0]` is the key and `[1]` the value.
+ */
 const BUILT_IN: readonly { readonly id: string; readonly endpoint: EndpointId; readonly project: string }[] = [
   { id: 'root', endpoint: 'root', project: '{providers: sort(providers), rotations: sort(rotations), autoselect: sort(autoselect)}' },
   { id: 'providers', endpoint: 'providers', project: 'providers' },
@@ -41,6 +45,6 @@ export function builtInItems(contract: Contract): readonly AgreementItem[] {
   });
 }
 
-/** Converts the `consistency` items of the cluster file. */
+/** Converts the `consistency` items of the cluster file. Their `as` names the identity that sends the request. */
 export const declaredItems = (items: readonly ConsistencyItem[]): readonly AgreementItem[] =>
   items.map((item) => ({ item, reader: item.as === undefined ? { kind: 'nobody' } : { kind: 'identity', id: item.as } }));

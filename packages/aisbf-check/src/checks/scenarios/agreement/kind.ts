@@ -4,6 +4,7 @@ import type { Json } from '../../../model/test-result.js';
 export interface AgreementKind {
   readonly code: 'differs' | 'differs-no-majority' | 'not-as-declared' | 'empty';
   readonly data: {
+    /** The id of what was compared, such as `models` or `version`. */
     readonly item: string;
     /** The node's value, and the expected value from the cluster file or the database. Long values are truncated. */
     readonly value: Json;

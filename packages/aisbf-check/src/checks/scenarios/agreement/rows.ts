@@ -8,8 +8,11 @@ function normalize(value: Json): Json {
   if (value === null) return null;
   if (isJsonList(value)) return value.map(normalize);
   if (typeof value === 'object') return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, normalize(inner)]));
-  return value === true ? '1' : value === false ? '0' : String(value);
+  if (typeof value === 'boolean') return value ? '1' : '0';
+  return String(value);
 }
+
+const isScalar = (value: Json): boolean => value === null || typeof value !== 'object';
 
 const normalizeAndSort = (values: readonly Json[]): Json =>
   values.map(normalize).toSorted((a, b) => (stringify(a) < stringify(b) ? -1 : 1));
@@ -20,16 +23,14 @@ const normalizeAndSort = (values: readonly Json[]): Json =>
  */
 export function alignWithRows(value: Json, rows: readonly Row[]): { readonly value: Json; readonly rows: Json } {
   const isSingleColumn = rows.every((row) => Object.keys(row).length === 1);
-  const column = rows.map((row) => Object.values(row)[0] ?? null);
-  if (!isJsonList(value)) {
-    const [firstRow] = rows;
-    const isScalar = value === null || typeof value !== 'object';
-    const rowsAsValue: Json =
-      rows.length !== 1 || firstRow === undefined
-        ? normalizeAndSort(rows)
-        : normalize(isScalar && isSingleColumn ? (column[0] ?? null) : firstRow);
-    return { value: normalize(value), rows: rowsAsValue };
+  const firstColumn = rows.map((row) => Object.values(row)[0] ?? null);
+  if (isJsonList(value)) {
+    const comparableRows = isSingleColumn && value.every(isScalar) ? firstColumn : rows;
+    return { value: normalizeAndSort(value), rows: normalizeAndSort(comparableRows) };
   }
-  const isScalarList = value.every((entry) => entry === null || typeof entry !== 'object');
-  return { value: normalizeAndSort(value), rows: normalizeAndSort(isScalarList && isSingleColumn ? column : rows) };
+  const [firstRow] = rows;
+  // A single value cannot match several rows or none, so the rows stay a list and show up as a difference.
+  if (rows.length !== 1 || firstRow === undefined) return { value: normalize(value), rows: normalizeAndSort(rows) };
+  const comparableRow = isSingleColumn && isScalar(value) ? (firstColumn[0] ?? null) : firstRow;
+  return { value: normalize(value), rows: normalize(comparableRow) };
 }

@@ -13,6 +13,9 @@ import { asIdentity, asNobody, getRequest, toNode } from '../../probes/http.js';
 import { bodyOf, type Reading, readerOf } from '../endpoint.js';
 import type { AgreementItem } from './items.js';
 
+// Reads an item from a node. An item is a GET request and the part of its response that is compared between nodes. A `Reading` is a value
+// together with the keys of the requests that prove it.
+
 /** Applies the item's projection (a JMESPath expression) to a response. Ends the test case if that fails. */
 function applyProjection(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
   if (item.project === undefined) return toJson(json);
@@ -22,6 +25,7 @@ function applyProjection(json: unknown, item: AgreementItem['item'], evidence: r
   return end(fail('garbage', reason, evidence, { status: 200 }));
 }
 
+/** Returns the token with which to read the item. For a `global` reader that is the first global token that the node accepts. */
 function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'providers' }: AgreementItem): Judging<Bearer> {
   if (reader.kind === 'nobody') return asNobody;
   if (reader.kind === 'global') return yield* readerOf(ctx, node, endpoint);
@@ -29,7 +33,7 @@ function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'provid
   return identity === undefined ? end(needMissing('an identity', `${reader.id} is not declared`)) : asIdentity(identity.id);
 }
 
-/** Returns the path of an item's `GET /path`, with `{username}` replaced by the name of the reading identity. */
+/** Returns an item's path, with `{username}` replaced by the name of the reading identity. It is cached for each run and item. */
 const pathOf = oncePer((ctx: CheckContext) =>
   oncePer(({ item, reader }: AgreementItem): string => {
     const username = reader.kind === 'identity' ? identityOf(ctx.cluster, reader.id)?.username : undefined;
@@ -43,11 +47,14 @@ export interface ItemOnNode {
   readonly subject: AgreementItem;
 }
 
-/** Returns a node's version. Returns the declared release if the node may be a build of it: `0.99.92.post1`, or too old to report a version. */
+/**
+ * Returns a node's version. To avoid a false difference, it returns the declared release if the node may run a build of that release: the
+ * version only has a suffix (`0.99.92.post1`), or both the node and the release are too old to report a version.
+ */
 function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
-  if (lacksVersion((yield* answered(request)).view))
-    return { value: isBefore(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
+  const { view: response } = yield* answered(request);
+  if (lacksVersion(response)) return { value: isBefore(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
   const { value, evidence } = yield* bodyOf(ctx, request, 'version');
   const version = applyProjection(value, item, evidence);
   return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
