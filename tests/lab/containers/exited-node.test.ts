@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { handlesOf } from '../../../packages/lab/src/docker/faults/handles-of.js';
+import { labContainers } from '../../../packages/lab/src/docker/faults/lab-containers.js';
 import { listens } from '../../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
@@ -17,7 +17,7 @@ describeDocker('a node that exits immediately after it starts', () => {
   it('is reported as stopped, keeps its log and does not listen, after every restart', { timeout: 2 * MINUTES }, async () => {
     const [node] = lab.nodes;
     if (node === undefined) throw new Error('Failed to find the node: the lab has none. Please report this.');
-    const { extras } = handlesOf(lab).node(node.spec.id).docker;
+    const { extras } = labContainers(lab).node(node.spec.id).docker;
     // Node.js rejects this option at startup, usually before the engine reports the container's address.
     Object.assign(extras, { ends: true, env: { NODE_OPTIONS: '--no-such-option' } });
     for (let turn = 0; turn < 8; turn += 1) {

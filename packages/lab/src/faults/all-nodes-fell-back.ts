@@ -1,6 +1,7 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { proveUsesSqlite } from './observe/on-sqlite.js';
+import { allNodes } from './select-nodes.js';
 import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
 
 /**
@@ -8,27 +9,32 @@ import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.j
  * because all behave alike. The lab blocks MySQL during a restart. The proof checks that every node has the file and sends nothing to
  * MySQL.
  */
-export const allNodesFellBack = defineFault({
+export const allNodesFellBack = defineBuiltInFault({
   id: 'all-nodes-fell-back',
   title: 'every node has fallen back from MySQL to a local SQLite file',
-  released: true,
-  at: 'none',
-  nodes: (spec) => spec.nodes.map(({ id }) => id),
-  async starting({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  nodesToRestart: allNodes,
+  async injectBeforeNodesStart({ lab }) {
     await cutMysql(lab.nodes);
-    return undefined;
   },
-  started: ({ lab }) => restoreMysql(lab.nodes),
-  undo: ({ lab }) => stopAndDeleteSqlite(lab.nodes),
-  async prove({ lab }) {
-    const seen: string[] = [];
-    let inForce = true;
+  injectAfterNodesStart: ({ lab }) => restoreMysql(lab.nodes),
+  revert: ({ lab }) => stopAndDeleteSqlite(lab.nodes),
+  async proveActive({ lab }) {
+    const observations: string[] = [];
+    let isActive = true;
     for (const node of lab.nodes) {
       const proof = await proveUsesSqlite(lab, node);
-      seen.push(proof.seen);
-      inForce &&= proof.inForce;
+      observations.push(proof.observed);
+      isActive &&= proof.isActive;
     }
-    return { inForce, seen: seen.join('; ') };
+    return { isActive, observed: observations.join('; ') };
   },
-  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.everything),
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.wholeCluster],
+    }),
 });

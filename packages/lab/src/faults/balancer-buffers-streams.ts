@@ -1,27 +1,26 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
 import { countStreamChunks } from './observe/stream.js';
 
-/** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
+/** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
 
 /**
  * Fault: the balancer buffers each response until it is complete. The lab's balancer has a switch for this. The proof checks that streams
  * through the balancer arrive in fewer than half as many chunks as a stream directly from a node.
  */
-export const balancerBuffersStreams = defineFault({
+export const balancerBuffersStreams = defineBuiltInFault({
   id: 'balancer-buffers-streams',
   title: 'the balancer buffers streams until they are complete',
-  released: true,
-  at: 'none',
-  async starting({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  async injectBeforeNodesStart({ lab }) {
     lab.balancer.bufferResponses(true);
-    return undefined;
   },
-  async undo({ lab }) {
+  async revert({ lab }) {
     lab.balancer.bufferResponses(false);
   },
-  async prove({ lab }) {
+  async proveActive({ lab }) {
     const directChunks: number[] = [];
     const balancerChunks: number[] = [];
     for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
@@ -29,10 +28,12 @@ export const balancerBuffersStreams = defineFault({
       directChunks.push(await countStreamChunks(lab, lab.nodes[0]?.url ?? ''));
     }
     const maxDirectChunks = Math.max(...directChunks);
+    const doesNodeStream = maxDirectChunks > 2;
+    const isBuffered = balancerChunks.every((chunks) => chunks < maxDirectChunks / 2);
     return {
-      inForce: maxDirectChunks > 2 && balancerChunks.every((chunks) => chunks * 2 < maxDirectChunks),
-      seen: `streams arrive in ${balancerChunks.join(', ')} chunks through the balancer, in ${directChunks.join(', ')} from ${lab.nodes[0]?.spec.id}`,
+      isActive: doesNodeStream && isBuffered,
+      observed: `streams arrive in ${balancerChunks.join(', ')} chunks through the balancer, in ${directChunks.join(', ')} from ${lab.nodes[0]?.spec.id}`,
     };
   },
-  expect: () => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () => expectedWarning({ faultyLayer: 'balancer', fixCategory: 'infrastructure', suspects: [suspect.balancer] }),
 });

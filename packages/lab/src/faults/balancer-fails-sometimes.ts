@@ -1,36 +1,45 @@
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
-import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
 
-/** If 10% of requests fail, the chance that all of these succeed is 1 in 40,000. */
+/** The proof sends this many requests. Even if only 10% of requests fail, the chance that it sees no failure is 1 in 40,000. */
 const REQUESTS = 100;
 
 async function countBadGateways(url: string): Promise<number> {
   let failures = 0;
-  for (let sent = 0; sent < REQUESTS; sent += 1) if ((await send(`${url}/`)).status === 502) failures += 1;
+  for (let sent = 0; sent < REQUESTS; sent += 1) {
+    const { status } = await send(`${url}/`);
+    if (status === 502) failures += 1;
+  }
   return failures;
 }
 
 /**
- * Fault: the balancer returns 502 for a random share of requests, regardless of client and node. The lab injects it with a proxy (`edge`)
- * in front of its balancer. The proof counts the 502 responses with and without that proxy.
+ * Fault: the balancer returns 502 for a random share of requests, regardless of client and node. The lab injects it with a proxy in front
+ * of its balancer. The proof counts the 502 responses with and without that proxy.
  */
-export const balancerFailsSometimes = defineFault({
+export const balancerFailsSometimes = defineBuiltInFault({
   id: 'balancer-fails-sometimes',
   title: 'the balancer returns 502 for a share of all requests',
-  released: true,
-  at: 'none',
-  ranges: { share: [0.12, 0.6] },
-  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'fail', share: drawn('share') }),
-  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
-  async prove({ lab }, edge) {
-    const failures = await countBadGateways(edge?.url ?? lab.balancer.url);
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  randomParameters: { share: { min: 0.12, max: 0.6 } },
+  injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'fail', share: parameter('share') }),
+  revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),
+  async proveActive({ lab }, proxy) {
+    const failures = await countBadGateways(proxy?.url ?? lab.balancer.url);
     const failuresWithoutProxy = await countBadGateways(lab.balancer.url);
     return {
-      inForce: failures > 0 && failuresWithoutProxy === 0,
-      seen: `${failures} of ${REQUESTS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
+      isActive: failures > 0 && failuresWithoutProxy === 0,
+      observed: `${failures} of ${REQUESTS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer],
+    }),
 });

@@ -1,37 +1,45 @@
-import type { Edge } from '../net/edge.js';
-import { defineFault } from './define-fault.js';
-import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
+import { restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { defaultLabProvider, sendUniqueChat } from './observe/chat.js';
 
-/** The provider's response time: above the whole range of `limitMs`, and far below the latency limits of the routes. */
+/**
+ * The provider's response time. It exceeds the proxy's longest timeout (`limitMs` below), but is well within the routes' latency limits.
+ */
 const COMPLETION_MS = 900;
 
 /**
- * Fault: the balancer's timeout is shorter than the routes allow. The lab slows a provider down and puts a proxy (`edge`) with that
- * timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
+ * Fault: the balancer's timeout is shorter than the latency that the routes allow. The lab slows a provider down and puts a proxy with a
+ * short timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
  */
-export const balancerGivesUpEarly = defineFault<Edge>({
+export const balancerGivesUpEarly = defineBuiltInFault({
   id: 'balancer-gives-up-early',
   title: 'the balancer times out before nodes have responded',
-  released: true,
-  at: 'none',
-  ranges: { limitMs: [150, 700] },
-  starting: ({ lab, drawn }) => addBalancerProxy(lab, { kind: 'give-up', afterMs: drawn('limitMs') }),
-  async started({ lab }) {
-    await lab.upstreams.behave(defaultLabProvider(lab).id, { kind: 'slow', ms: COMPLETION_MS });
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  randomParameters: { limitMs: { min: 150, max: 700 } },
+  injectBeforeNodesStart: ({ lab, parameter }) => addBalancerProxy(lab, { kind: 'give-up', afterMs: parameter('limitMs') }),
+  async injectAfterNodesStart({ lab }) {
+    await setProviderBehaviour(lab, defaultLabProvider(lab).id, { kind: 'slow', ms: COMPLETION_MS });
   },
-  async undo({ lab }, edge) {
-    await lab.upstreams.behave(defaultLabProvider(lab).id, { kind: 'answer' });
-    await removeBalancerProxy(lab, edge);
+  async revert({ lab }, proxy) {
+    await restoreProvider(lab, defaultLabProvider(lab).id);
+    await removeBalancerProxy(lab, proxy);
   },
-  async prove({ lab }, edge) {
-    const withProxy = await sendUniqueChat(lab, { url: edge?.url ?? lab.balancer.url });
+  async proveActive({ lab }, proxy) {
+    const withProxy = await sendUniqueChat(lab, { url: proxy?.url ?? lab.balancer.url });
     const withoutProxy = await sendUniqueChat(lab, lab.balancer);
     return {
-      inForce: withProxy.status === 504 && withoutProxy.status === 200,
-      seen: `a chat over ${defaultLabProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
+      isActive: withProxy.status === 504 && withoutProxy.status === 200,
+      observed: `a chat over ${defaultLabProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
     };
   },
-  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer],
+    }),
 });

@@ -1,29 +1,33 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
 import { replyWithin } from './observe/reply.js';
 
 const TIMEOUT_MS = 1000;
 
+/** By returning true, a middleware tells the balancer not to forward the request. */
+const swallowRequest = (): boolean => true;
+
 /**
- * Fault: the balancer accepts requests and never forwards them. The lab installs a handler that claims every request (by returning true)
+ * Fault: the balancer accepts requests and never forwards them. The lab installs a middleware in its balancer that takes over every request
  * and does nothing. The proof shows that `GET /` times out through the balancer and succeeds on every node.
  */
-export const balancerHangs = defineFault({
+export const balancerHangs = defineBuiltInFault({
   id: 'balancer-hangs',
   title: 'the balancer accepts requests and never responds',
-  released: true,
-  waits: true,
-  engine: 'native',
-  at: 'none',
-  started: async ({ lab }) => lab.balancer.interpose(() => true),
-  undo: async ({ lab }) => lab.balancer.interpose(undefined),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  slowToDiagnose: true,
+  requiresLabEngine: 'native',
+  targetKind: 'none',
+  injectAfterNodesStart: async ({ lab }) => setBalancerMiddleware(lab, swallowRequest),
+  revert: async ({ lab }) => removeBalancerMiddleware(lab),
+  async proveActive({ lab }) {
     const balancerReply = await replyWithin(`${lab.balancer.url}/`, TIMEOUT_MS);
     const directReplies = await Promise.all(lab.nodes.map(({ url }) => replyWithin(`${url}/`, TIMEOUT_MS)));
     return {
-      inForce: balancerReply === undefined && directReplies.every((reply) => reply?.status === 200),
-      seen: `through the balancer GET / gets ${balancerReply?.status ?? 'no response'}, directly ${directReplies.map((reply) => reply?.status ?? 'none').join(', ')}`,
+      isActive: balancerReply === undefined && directReplies.every((reply) => reply?.status === 200),
+      observed: `through the balancer GET / gets ${balancerReply?.status ?? 'no response'}, directly ${directReplies.map((reply) => reply?.status ?? 'none').join(', ')}`,
     };
   },
-  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'balancer', fixCategory: 'infrastructure', suspects: [suspect.balancer] }),
 });

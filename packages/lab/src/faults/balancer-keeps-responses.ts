@@ -1,9 +1,10 @@
 import { cachingHop } from '../net/caching-hop.js';
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { labGlobalToken, removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
 
-/** Exceeds the whole range of `afterUses`, so that the response is certain to be cached. */
+/** The proof reads a URL this many times. That exceeds the maximum of `afterUses` below, so the response is certain to be cached. */
 const WARM_UP_READS = 6;
 
 /**
@@ -11,29 +12,32 @@ const WARM_UP_READS = 6;
  * `forSeconds`. The proof warms the cache with a token, then shows that a request without one gets 200 from the balancer and 401 from the
  * nodes.
  */
-export const balancerKeepsResponses = defineFault({
+export const balancerKeepsResponses = defineBuiltInFault({
   id: 'balancer-keeps-responses',
   title: 'the balancer caches authenticated responses and returns them to other clients',
-  released: true,
-  engine: 'native',
-  at: 'none',
-  ranges: { afterUses: [1, 4], forSeconds: [2, 60] },
-  async started({ lab, drawn }) {
-    lab.balancer.interpose(cachingHop({ afterUses: Math.round(drawn('afterUses')), forMs: 1000 * drawn('forSeconds') }));
+  worksOnRealNodes: true,
+  requiresLabEngine: 'native',
+  targetKind: 'none',
+  randomParameters: { afterUses: { min: 1, max: 4 }, forSeconds: { min: 2, max: 60 } },
+  async injectAfterNodesStart({ lab, parameter }) {
+    const cachingMiddleware = cachingHop({ afterUses: Math.round(parameter('afterUses')), forMs: 1000 * parameter('forSeconds') });
+    setBalancerMiddleware(lab, cachingMiddleware);
   },
-  async undo({ lab }) {
-    lab.balancer.interpose(undefined);
+  async revert({ lab }) {
+    removeBalancerMiddleware(lab);
   },
-  async prove({ lab }) {
-    const token = lab.internals.secrets.own;
+  async proveActive({ lab }) {
+    const token = labGlobalToken(lab);
+    // The timestamp makes the URL unique, so no earlier response is cached for it.
     const path = `/api/v1/providers?lab=${Date.now()}`;
     for (let read = 0; read < WARM_UP_READS; read += 1) await send(`${lab.balancer.url}${path}`, { token });
     const balancerStatus = (await send(`${lab.balancer.url}${path}`)).status;
     const directStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}${path}`)).status));
     return {
-      inForce: balancerStatus === 200 && directStatuses.every((status) => status === 401),
-      seen: `without a token a listing gets ${balancerStatus} through the balancer, after it was read with one, and ${directStatuses.join(', ')} directly`,
+      isActive: balancerStatus === 200 && directStatuses.every((status) => status === 401),
+      observed: `without a token a listing gets ${balancerStatus} through the balancer, after it was read with one, and ${directStatuses.join(', ')} directly`,
     };
   },
-  expect: () => expectedFinding(symptoms.staleCache, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () =>
+    expectedFinding({ symptom: symptoms.staleCache, faultyLayer: 'balancer', fixCategory: 'infrastructure', suspects: [suspect.balancer] }),
 });

@@ -1,10 +1,17 @@
 import { MAX_BODY_BYTES } from '../files/cluster-document.js';
 import type { Hop } from '../net/hop.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
-/** Returns a balancer handler that rejects larger bodies with nginx's 413 page, before they reach a node. */
+/** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
+const MARGIN_BYTES = 1000;
+
+/**
+ * Returns a middleware (`Hop`) for the lab's balancer that rejects bodies over `maxBytes` with nginx's 413 page. The middleware returns
+ * true if it has responded, and false to let the request through.
+ */
 const limitBodySize =
   (maxBytes: number): Hop =>
   (request, response) => {
@@ -20,27 +27,27 @@ const limitBodySize =
  * Fault: the balancer's body size limit is lower than the one that the cluster file declares. The proof sends a request just below the
  * declared limit, and expects 413 from the balancer but not from any node.
  */
-export const balancerLimitsRequestSize = defineFault({
+export const balancerLimitsRequestSize = defineBuiltInFault({
   id: 'balancer-limits-request-size',
   title: 'the balancer refuses large requests that the nodes accept',
-  released: true,
-  engine: 'native',
-  at: 'none',
-  ranges: { kilobytes: [20, 1600] },
-  async started({ lab, drawn }) {
-    lab.balancer.interpose(limitBodySize(Math.round(1000 * drawn('kilobytes'))));
+  worksOnRealNodes: true,
+  requiresLabEngine: 'native',
+  targetKind: 'none',
+  randomParameters: { kilobytes: { min: 20, max: 1600 } },
+  async injectAfterNodesStart({ lab, parameter }) {
+    setBalancerMiddleware(lab, limitBodySize(Math.round(1000 * parameter('kilobytes'))));
   },
-  async undo({ lab }) {
-    lab.balancer.interpose(undefined);
+  async revert({ lab }) {
+    removeBalancerMiddleware(lab);
   },
-  async prove({ lab }) {
-    const bytes = MAX_BODY_BYTES - 1000;
+  async proveActive({ lab }) {
+    const bytes = MAX_BODY_BYTES - MARGIN_BYTES;
     const balancerStatus = await statusOfLargeRequest(lab, lab.balancer.url, bytes);
     const directStatuses = await Promise.all(lab.nodes.map(({ url }) => statusOfLargeRequest(lab, url, bytes)));
     return {
-      inForce: balancerStatus === 413 && !directStatuses.includes(413),
-      seen: `a request of ${bytes} bytes gets ${balancerStatus} through the balancer, ${directStatuses.join(', ')} directly`,
+      isActive: balancerStatus === 413 && !directStatuses.includes(413),
+      observed: `a request of ${bytes} bytes gets ${balancerStatus} through the balancer, ${directStatuses.join(', ')} directly`,
     };
   },
-  expect: () => expectedFinding(null, 'balancer', 'infrastructure', suspect.balancer),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'balancer', fixCategory: 'infrastructure', suspects: [suspect.balancer] }),
 });

@@ -1,41 +1,48 @@
 import { nodeOf } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
+import { directEndpoint } from './lab-access.js';
 import { listens } from './observe/tcp.js';
 import { sampleBalancerStatuses } from './observe/through-balancer.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
 
-const keyOf = (target: string): string => `balancer-misses-node:${target}`;
+/** Returns the key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
+const editKeyFor = (target: string): string => `balancer-misses-node:${target}`;
 
 /**
  * Fault: a healthy node is missing from the balancer's upstreams. The lab removes it from the list, so it needs 2 nodes or more. The proof
- * cuts the link (`wire`) from the balancer to the node and shows that no request fails.
+ * closes the TCP proxy from the balancer to the node (`wires.balancer`) and shows that no request fails.
  */
-export const balancerMissesNode = defineFault({
+export const balancerMissesNode = defineBuiltInFault({
   id: 'balancer-misses-node',
   title: 'a healthy node gets no traffic',
-  released: true,
-  at: 'node',
-  targets: (spec) => (spec.nodes.length < 2 ? [] : spec.nodes.map(({ id }) => id)),
-  async starting({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  possibleTargets: allNodesIfAtLeast(2),
+  async injectBeforeNodesStart({ lab, target }) {
     const { name } = nodeOf(lab.spec, target);
-    lab.balancer.upstreams.put(keyOf(target), (upstreams) => upstreams.filter((upstream) => upstream.name !== name));
-    return undefined;
+    lab.balancer.upstreams.put(editKeyFor(target), (upstreams) => upstreams.filter((upstream) => upstream.name !== name));
   },
-  async undo({ lab, place: target }) {
-    lab.balancer.upstreams.drop(keyOf(target));
+  async revert({ lab, target }) {
+    lab.balancer.upstreams.drop(editKeyFor(target));
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
-    // If the balancer still used this node, some requests would fail while the link is cut.
+    // If the balancer still used this node, some requests would fail while the proxy is closed.
     await node.wires.balancer.refuse();
     const statuses = await sampleBalancerStatuses(lab);
     await node.wires.balancer.revert();
     const failed = statuses.filter((status) => status >= 500).length;
-    const isListening = await listens(node.own);
+    const isListening = await listens(directEndpoint(node));
     return {
-      inForce: isListening && failed === 0,
-      seen: `${target} ${isListening ? 'listens' : 'does not listen'}; with its link cut ${failed} of ${statuses.length} requests through the balancer fail`,
+      isActive: isListening && failed === 0,
+      observed: `${target} ${isListening ? 'listens' : 'does not listen'}; with its link cut ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedWarning({
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer, suspect.node(labSpec, target)],
+    }),
 });

@@ -1,34 +1,44 @@
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
-import { addBalancerProxy, removeBalancerProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
 
-/** The proof sends this many concurrent requests, which exceeds the whole range of `burst`. */
+/** The proof sends this many concurrent requests, which exceeds the maximum of `burst` below. */
 const REQUESTS = 24;
 
-const sendBurst = async (url: string): Promise<readonly number[]> =>
-  (await Promise.all(Array.from({ length: REQUESTS }, () => send(`${url}/`)))).map(({ status }) => status);
+/** Sends a burst of concurrent requests and counts the 429 responses. */
+async function countRejectedInBurst(url: string): Promise<number> {
+  const replies = await Promise.all(Array.from({ length: REQUESTS }, () => send(`${url}/`)));
+  return replies.filter(({ status }) => status === 429).length;
+}
 
 /**
- * Fault: a rate limiter in front of the balancer allows a burst and a few requests per second, and returns 429 beyond that. The lab
- * injects it as a proxy (`edge`). The proof counts the 429 responses with and without that proxy.
+ * Fault: a rate limiter in front of the balancer allows a burst and a few requests per second, and returns 429 beyond that. The lab injects
+ * it as a proxy. The proof counts the 429 responses with and without that proxy.
  */
-export const balancerRateLimits = defineFault({
+export const balancerRateLimits = defineBuiltInFault({
   id: 'balancer-rate-limits',
   title: 'the edge limits how often clients may send requests',
-  released: true,
-  at: 'none',
-  ranges: { burst: [2, 8], perSecond: [0.5, 4] },
-  starting: ({ lab, drawn }) =>
-    addBalancerProxy(lab, { kind: 'limit', burst: Math.round(drawn('burst')), perSecond: drawn('perSecond'), status: 429 }),
-  undo: ({ lab }, edge) => removeBalancerProxy(lab, edge),
-  async prove({ lab }, edge) {
-    const rejectedWithProxy = (await sendBurst(edge?.url ?? lab.balancer.url)).filter((status) => status === 429).length;
-    const rejectedWithoutProxy = (await sendBurst(lab.balancer.url)).filter((status) => status === 429).length;
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  randomParameters: { burst: { min: 2, max: 8 }, perSecond: { min: 0.5, max: 4 } },
+  injectBeforeNodesStart: ({ lab, parameter }) =>
+    addBalancerProxy(lab, { kind: 'limit', burst: Math.round(parameter('burst')), perSecond: parameter('perSecond'), status: 429 }),
+  revert: ({ lab }, proxy) => removeBalancerProxy(lab, proxy),
+  async proveActive({ lab }, proxy) {
+    const rejectedWithProxy = await countRejectedInBurst(proxy?.url ?? lab.balancer.url);
+    const rejectedWithoutProxy = await countRejectedInBurst(lab.balancer.url);
     return {
-      inForce: rejectedWithProxy > 0 && rejectedWithoutProxy === 0,
-      seen: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
+      isActive: rejectedWithProxy > 0 && rejectedWithoutProxy === 0,
+      observed: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
     };
   },
-  expect: () => expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'harness', suspect.balancer),
+  // The limit is no defect of the cluster. The fix belongs to the test harness, which sends requests too fast for it.
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'balancer',
+      fixCategory: 'harness',
+      suspects: [suspect.balancer],
+    }),
 });

@@ -8,7 +8,7 @@ import { type Drawn, drawFromRanges, drawnValue, type Ranges } from './ranges.js
 /** The kind of component that a fault is injected into. */
 export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
 
-/** The context that every hook of a fault receives. */
+/** The context that every hook of a fault receives: the lab, the fault's target and the values of its parameters. */
 export interface Site {
   readonly lab: Lab;
   /** The fault's target, as the lab's id for it (e.g. `aisbf-3`). It is empty if the fault has no target. */
@@ -19,6 +19,7 @@ export interface Site {
 
 /**
  * The definition of a fault: a defect that the lab can inject into a cluster, prove to be active, and revert.
+ * Its target is the component that it is injected into, such as one node. `spec` describes the lab: its nodes, users, providers and routes.
  * `S` is the state that it keeps from injection to revert, e.g. a second server.
  *
  * Injection runs `starting`, applies `setup` and `cluster`, restarts `nodes`, then runs `standing` and `started`.
@@ -28,11 +29,11 @@ export interface FaultRecord<S> {
   readonly id: string;
   /** Describes what is wrong with the cluster, in one sentence. */
   readonly title: string;
-  /** The id of a similar fault. Variations that mask or exclude that fault do the same for this one. */
+  /** The id of a similar fault. In unusual lab configurations where that fault is hidden or not tested, the same holds for this one. */
   readonly like?: string;
   /** True if the fault also works on released AISBF nodes, and not only on fake ones. */
   readonly released: boolean;
-  /** The only engine that can inject the fault. By default any engine can. */
+  /** The only engine that can inject the fault: `native` (local processes) or `docker`. By default both can. */
   readonly engine?: EngineName;
   /** The kind of target. */
   readonly at: TargetKind;
@@ -47,19 +48,19 @@ export interface FaultRecord<S> {
   /** Returns the lab's ids of the nodes that must be restarted for the fault. */
   nodes?(spec: LabSpec, target: string): readonly string[];
   /** Runs before `nodes` start, and returns the fault's state. */
-  starting?(site: Site): Promise<S>;
+  starting?(context: Site): Promise<S>;
   /** Changes the configuration of each of `nodes`. `state` is the result of `starting`. */
-  setup?(setup: NodeSetup, site: Site, state: S | undefined): NodeSetup;
-  /** Changes the cluster file. Only credential faults use this. */
-  cluster?(document: ClusterDocument, site: Site): ClusterDocument;
+  setup?(setup: NodeSetup, context: Site, state: S | undefined): NodeSetup;
+  /** Changes the cluster file, which describes the cluster to the checker. Only credential faults use this. */
+  cluster?(document: ClusterDocument, context: Site): ClusterDocument;
   /** Replaces `starting` for faults that need running nodes: some engines know the nodes' addresses only then. */
-  standing?(site: Site): Promise<S>;
+  standing?(context: Site): Promise<S>;
   /** Runs once the nodes are up. */
-  started?(site: Site, state: S | undefined): Promise<void>;
+  started?(context: Site, state: S | undefined): Promise<void>;
   /** Reverts what `starting`, `standing` and `started` did. */
-  undo?(site: Site, state: S | undefined): Promise<void>;
+  undo?(context: Site, state: S | undefined): Promise<void>;
   /** Checks from outside whether the fault is active (`inForce`), and describes what it observed (`seen`). */
-  prove(site: Site, state: S | undefined): Promise<Proof>;
+  prove(context: Site, state: S | undefined): Promise<Proof>;
   /** Returns the finding that a correct diagnosis reports. */
   expect(spec: LabSpec, target: string): Expected;
 }
@@ -115,6 +116,8 @@ export function splitNodeProviderTarget(pair: string): { readonly node: string; 
   return { node, provider };
 }
 
+const hasDefaultProvider = (pair: string): boolean => DEFAULT_TARGETS.includes(splitNodeProviderTarget(pair).provider);
+
 /** Returns whether `ids` contains the fault's id, or the id of the fault that it is `like`. */
 export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
   ids.some((listed) => listed === id || listed === like);
@@ -136,8 +139,7 @@ export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
     defaultTarget(spec) {
       const possible = targets(spec);
       if (record.at === 'node') return possible.at(-1);
-      if (record.at === 'node/provider')
-        return possible.findLast((target) => DEFAULT_TARGETS.includes(splitNodeProviderTarget(target).provider)) ?? possible.at(-1);
+      if (record.at === 'node/provider') return possible.findLast(hasDefaultProvider) ?? possible.at(-1);
       return possible.find((target) => DEFAULT_TARGETS.includes(target)) ?? possible[0];
     },
     expect: (spec, target) => record.expect(spec, target),
@@ -148,32 +150,36 @@ export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
   };
 }
 
-function bindFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): TargetedFault {
-  const { lab, place: target } = site;
-  const key = `${record.id}:${target}`;
+/** Binds a fault to one lab and target. The result runs the hooks of `record` in order, and keeps the state between them. */
+function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: Drawn): TargetedFault {
+  const { lab, place: target } = context;
+  // The fault's edits of node configurations and of the cluster file are stored under this key, so that `revert` can drop them.
+  const editKey = `${record.id}:${target}`;
   const nodes = (record.nodes?.(lab.spec, target) ?? []).map((id) => lab.node(id));
   let state: S | undefined;
   const restart = async (): Promise<void> => {
     await Promise.all(nodes.map((node) => node.restart()));
   };
 
+  /** Runs the steps before the nodes restart. */
   async function prepare(): Promise<void> {
     lab.internals.activeFaults.add(fault);
-    state = await record.starting?.(site);
+    state = await record.starting?.(context);
     const { setup, cluster } = record;
-    if (setup !== undefined) for (const node of nodes) node.setup.put(key, (current) => setup(current, site, state));
-    if (cluster !== undefined) lab.internals.cluster.put(key, (current) => cluster(current, site));
+    if (setup !== undefined) for (const node of nodes) node.setup.put(editKey, (current) => setup(current, context, state));
+    if (cluster !== undefined) lab.internals.cluster.put(editKey, (current) => cluster(current, context));
   }
 
+  /** Runs the steps after the nodes have restarted. */
   async function finish(): Promise<void> {
-    if (record.standing !== undefined) state = await record.standing(site);
-    await record.started?.(site, state);
+    if (record.standing !== undefined) state = await record.standing(context);
+    await record.started?.(context, state);
   }
 
   async function revert(): Promise<void> {
-    await record.undo?.(site, state);
-    for (const node of nodes) node.setup.drop(key);
-    lab.internals.cluster.drop(key);
+    await record.undo?.(context, state);
+    for (const node of nodes) node.setup.drop(editKey);
+    lab.internals.cluster.drop(editKey);
     await restart();
     state = undefined;
     lab.internals.activeFaults.delete(fault);
@@ -184,6 +190,7 @@ function bindFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targete
     place: target === '' ? null : target,
     drawn,
     expected: record.expect(lab.spec, target),
+    // The ids of the nodes that the fault restarts.
     touches: nodes.map(({ spec }) => spec.id),
     prepare,
     finish,
@@ -192,8 +199,9 @@ function bindFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targete
       await restart();
       await finish();
     },
-    prove: () => record.prove(site, state),
+    prove: () => record.prove(context, state),
     revert,
+    // `heal` is another name for `revert`.
     heal: revert,
   };
   return fault;

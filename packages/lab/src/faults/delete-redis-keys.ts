@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 
-/** Deletes all Redis keys with that prefix. Keys left under a fault's prefix would make the lab unhealthy after the revert. */
+/** Deletes all Redis keys with that prefix. Faults call it when they are reverted, because leftover keys would look like a fault. */
 export async function deleteRedisKeys({ redis }: Pick<Lab, 'redis'>, prefix: string): Promise<void> {
   const found = await redis.command('KEYS', `${prefix}*`);
   const keys = Array.isArray(found) ? found.map(String) : [];

@@ -1,22 +1,25 @@
 import type { ClusterDocument, ClusterIdentity } from '../files/cluster-document.js';
 
-/** Returns a copy of the cluster file in which `change` is applied to the identity with that name. */
+// The cluster file describes the cluster to the checker, including the identities (accounts) that the checker sends requests as.
+// These helpers cover the identities that have an API token, so they skip dashboard logins.
+
+/** Returns a copy of the cluster file in which `change` is applied to the identity with that id. */
 export function editIdentity(
-  document: ClusterDocument,
-  name: string,
+  clusterFile: ClusterDocument,
+  id: string,
   change: (identity: ClusterIdentity) => ClusterIdentity,
 ): ClusterDocument {
   return {
-    ...document,
-    identities: document.identities.map((identity) =>
-      identity.kind !== 'dashboard' && identity.id === name ? change(identity) : identity,
+    ...clusterFile,
+    identities: clusterFile.identities.map((identity) =>
+      identity.kind !== 'dashboard' && identity.id === id ? change(identity) : identity,
     ),
   };
 }
 
-/** Returns the cluster file's entry for the identity with that name. */
-export function findDeclaredIdentity(document: ClusterDocument, name: string): ClusterIdentity {
-  const found = document.identities.find((identity): identity is ClusterIdentity => identity.kind !== 'dashboard' && identity.id === name);
-  if (found === undefined) throw new Error(`Failed to find the identity ${name} in the lab's cluster file. Please report this.`);
+/** Returns the cluster file's entry for the identity with that id. */
+export function findDeclaredIdentity(clusterFile: ClusterDocument, id: string): ClusterIdentity {
+  const found = clusterFile.identities.find((identity): identity is ClusterIdentity => identity.kind !== 'dashboard' && identity.id === id);
+  if (found === undefined) throw new Error(`Failed to find the identity ${id} in the lab's cluster file. Please report this.`);
   return found;
 }

@@ -1,6 +1,8 @@
 import type { Expected } from '../lab.js';
 import { identityOf, type LabSpec, nodeOf, routeOf } from '../spec/spec.js';
 
+// Each fault of the lab states what a correct diagnosis of it reports. These helpers build that expectation.
+
 /** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */
 export const symptoms = {
   everyOtherRequestFails: 'every-other-request-fails',
@@ -9,32 +11,40 @@ export const symptoms = {
   tokenWorksHereNotThere: 'token-works-here-not-there',
 } as const;
 
-type Suspect = Expected['culprits'][number];
+/** A component that the diagnosis blames. `factor` is its kind, e.g. `node`, and `level` is its name, e.g. `aisbf-2`. */
+export type Suspect = Expected['culprits'][number];
 
-/** Builds the suspects that a fault expects the diagnosis to name: a kind of component (`factor`) and its name (`level`). */
+/** Builds suspects. Nodes, identities and routes are given by their id in the lab, and reported by their name in the cluster file. */
 export const suspect = {
-  node: (spec: LabSpec, id: string): Suspect => ({ factor: 'node', level: nodeOf(spec, id).name }),
-  identity: (spec: LabSpec, id: string): Suspect => ({ factor: 'identity', level: identityOf(spec, id).name }),
-  route: (spec: LabSpec, id: string): Suspect => ({ factor: 'route', level: routeOf(spec, id).name }),
+  node: (labSpec: LabSpec, id: string): Suspect => ({ factor: 'node', level: nodeOf(labSpec, id).name }),
+  identity: (labSpec: LabSpec, id: string): Suspect => ({ factor: 'identity', level: identityOf(labSpec, id).name }),
+  route: (labSpec: LabSpec, id: string): Suspect => ({ factor: 'route', level: routeOf(labSpec, id).name }),
   provider: (id: string): Suspect => ({ factor: 'provider', level: id }),
+  /** The balancer, as the entry point through which requests reach the cluster. */
   balancer: { factor: 'entry', level: 'balancer' },
   environment: (name: string): Suspect => ({ factor: 'environment', level: name }),
-  store: (level: 'mysql' | 'redis'): Suspect => ({ factor: 'store', level }),
+  store: (name: 'mysql' | 'redis'): Suspect => ({ factor: 'store', level: name }),
   setting: (key: string): Suspect => ({ factor: 'setting', level: key }),
-  everything: { factor: 'everything', level: '*' },
+  /** The cluster as a whole, for a fault that affects all requests alike. */
+  wholeCluster: { factor: 'everything', level: '*' },
 } as const;
 
-/**
- * Describes the finding that a fault must cause, with exit code 1.
- * @param symptom one of `symptoms`, or null if none applies
- * @param layer the layer of the cluster that is at fault, e.g. `database`
- * @param fix the kind of fix that is needed, e.g. `credentials`
- */
-export function expectedFinding(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
-  return { symptom, layer, culprits, fix, exitCode: 1 };
+interface FindingFields {
+  /** One of `symptoms`. Omit it if none applies. */
+  readonly symptom?: string | undefined;
+  /** The layer of the cluster that is at fault, e.g. `database`. */
+  readonly faultyLayer: string;
+  /** What must be changed to fix the fault, e.g. `credentials`. */
+  readonly fixCategory: string;
+  readonly suspects: readonly Suspect[];
 }
 
-/** Like `expected`, but for a warning, which leaves the exit code at 0. */
-export function expectedWarning(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
-  return { symptom, layer, culprits, fix, exitCode: 0 };
+/** Describes the finding that a fault must cause. It makes the diagnosis exit with code 1. */
+export function expectedFinding({ symptom, faultyLayer, fixCategory, suspects }: FindingFields): Expected {
+  return { symptom: symptom ?? null, layer: faultyLayer, culprits: suspects, fix: fixCategory, exitCode: 1 };
+}
+
+/** Like `expectedFinding`, but for a warning, which leaves the exit code at 0. */
+export function expectedWarning(fields: FindingFields): Expected {
+  return { ...expectedFinding(fields), exitCode: 0 };
 }

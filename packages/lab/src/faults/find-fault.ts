@@ -5,13 +5,14 @@ import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
 import { knownFaults } from './registry.js';
 
+/** A fault together with its target: the component to inject it into, such as the node `aisbf-2`. */
 export interface FoundFault {
   readonly fault: Fault;
-  /** The fault's target. It is empty if the fault takes none. */
+  /** The id of the target. It is empty if the fault takes none. */
   readonly place: string;
 }
 
-/** Parses a fault given as `ID[:TARGET]`. */
+/** Parses a fault given as `ID[:TARGET]`, e.g. `node-down:aisbf-2`. The target is returned as `place`. */
 export function parseRequest(request: FaultRequest | string): FaultRequest {
   if (typeof request !== 'string') return request;
   const colon = request.indexOf(':');
@@ -23,8 +24,9 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
  * @throws LabUsageError for an unknown fault or target. The message lists the valid ones.
  */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
-  const { id, place } = parseRequest(request);
-  return findTarget(chooseById('fault', id, knownFaults), place, spec);
+  const { id, place: target } = parseRequest(request);
+  const fault = chooseById('fault', id, knownFaults);
+  return findTarget(fault, target, spec);
 }
 
 /**
@@ -42,7 +44,8 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
   if (target === undefined) {
     const defaultTarget = fault.defaultTarget(spec);
     if (defaultTarget !== undefined) return { fault, place: defaultTarget };
-    if (fault.at === 'none') return { fault, place: '' };
+    const takesNoTarget = fault.at === 'none';
+    if (takesNoTarget) return { fault, place: '' };
     throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please use more nodes.`);
   }
   if (targets.includes(target)) return { fault, place: target };
@@ -50,15 +53,15 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);
 }
 
-/** @throws LabUsageError if the fault works only on fake nodes and the lab has released ones */
-export function assertFaultSupportsNodeKind({ id, released }: Fault, kind: NodeKindName): void {
-  if (released || kind !== 'real') return;
+/** @throws LabUsageError if the fault works only on fake nodes and the lab has real ones, which run released AISBF */
+export function assertFaultSupportsNodeKind({ id, released: worksOnRealNodes }: Fault, kind: NodeKindName): void {
+  if (worksOnRealNodes || kind !== 'real') return;
   throw new LabUsageError(
     `Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it, or nodeKind: 'fake' in a test.`,
   );
 }
 
-/** @throws LabUsageError if the fault needs the other engine */
+/** @throws LabUsageError if the fault needs another engine than the lab's: `native` (local processes) or `docker` */
 export function assertFaultSupportsEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
   if (requiredEngine === undefined || requiredEngine === engine) return;
   throw new LabUsageError(

@@ -1,28 +1,29 @@
 import { randomUUID } from 'node:crypto';
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
-import { addProxiesEverywhere, type Edges, removeProxiesEverywhere } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { addProxiesEverywhere, removeProxiesEverywhere } from './faulty-proxies.js';
 
 /**
  * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
- * (`edges`) that share one counter per client. The proof uses up the allowance under a new User-Agent, then shows that another client is
- * still served.
+ * that share one request counter (`sent`) per client, which they identify by its User-Agent. The proof uses up the allowance under a new
+ * User-Agent, then shows that another client is still served.
  */
-export const firewallBansClients = defineFault<Edges>({
+export const firewallBansClients = defineBuiltInFault({
   id: 'firewall-bans-clients',
   title: 'a firewall in front of balancer and nodes bans a client after a number of requests',
-  released: true,
-  at: 'none',
+  worksOnRealNodes: true,
+  targetKind: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
-  ranges: { requests: [60, 240] },
-  standing: ({ lab, drawn }) => addProxiesEverywhere(lab, { kind: 'ban', after: Math.round(drawn('requests')), sent: new Map() }),
-  undo: ({ lab }, edges) => removeProxiesEverywhere(lab, edges),
-  async prove({ lab, drawn }) {
+  randomParameters: { requests: { min: 60, max: 240 } },
+  injectAndReturnState: ({ lab, parameter }) =>
+    addProxiesEverywhere(lab, { kind: 'ban', after: Math.round(parameter('requests')), sent: new Map() }),
+  revert: ({ lab }, proxies) => removeProxiesEverywhere(lab, proxies),
+  async proveActive({ lab, parameter }) {
     const headers = { 'user-agent': `lab-${randomUUID()}` };
-    const [first] = lab.nodes;
-    const url = first?.url ?? lab.balancer.url;
-    const allowedRequests = Math.round(drawn('requests'));
+    const [firstNode] = lab.nodes;
+    const url = firstNode?.url ?? lab.balancer.url;
+    const allowedRequests = Math.round(parameter('requests'));
     let served = 0;
     while (served <= allowedRequests) {
       const reply = await send(`${url}/`, { headers }).catch(() => undefined);
@@ -31,9 +32,9 @@ export const firewallBansClients = defineFault<Edges>({
     }
     const isOtherClientServed = await send(`${url}/`).then(({ status }) => status === 200);
     return {
-      inForce: served === allowedRequests && isOtherClientServed,
-      seen: `one client gets ${served} responses to GET /, and another one ${isOtherClientServed ? 'is served after that' : 'is not served either'}`,
+      isActive: served === allowedRequests && isOtherClientServed,
+      observed: `one client gets ${served} responses to GET /, and another one ${isOtherClientServed ? 'is served after that' : 'is not served either'}`,
     };
   },
-  expect: () => expectedFinding(null, 'network', 'infrastructure', suspect.everything),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'network', fixCategory: 'infrastructure', suspects: [suspect.wholeCluster] }),
 });

@@ -1,27 +1,28 @@
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
-import { addProxiesEverywhere, type Edges, removeProxiesEverywhere } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { addProxiesEverywhere, removeProxiesEverywhere } from './faulty-proxies.js';
+import { nodeUrls } from './lab-access.js';
 
 /**
- * Fault: a firewall in front of the whole cluster rejects this machine. The lab injects it with proxies (`edges`) that return 403. The
- * proof compares each node's public URL with its own port, which bypasses the proxy.
+ * Fault: a firewall in front of the whole cluster rejects this machine. The lab injects it with proxies that return 403. The proof compares
+ * each node's public URL with its own port, which bypasses the proxy.
  */
-export const firewallRejectsEveryone = defineFault<Edges>({
+export const firewallRejectsEveryone = defineBuiltInFault({
   id: 'firewall-rejects-everyone',
   title: 'a firewall in front of balancer and nodes rejects every request',
-  released: true,
-  at: 'none',
+  worksOnRealNodes: true,
+  targetKind: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
-  standing: ({ lab }) => addProxiesEverywhere(lab, { kind: 'reject', status: 403 }),
-  undo: ({ lab }, edges) => removeProxiesEverywhere(lab, edges),
-  async prove({ lab }) {
+  injectAndReturnState: ({ lab }) => addProxiesEverywhere(lab, { kind: 'reject', status: 403 }),
+  revert: ({ lab }, proxies) => removeProxiesEverywhere(lab, proxies),
+  async proveActive({ lab }) {
     const proxiedStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}/`)).status));
-    const directStatuses = await Promise.all(lab.nodes.map(async ({ own }) => (await send(`http://${own.host}:${own.port}/`)).status));
+    const directStatuses = await Promise.all(lab.nodes.map(async (node) => (await send(`${nodeUrls(node).directUrl}/`)).status));
     return {
-      inForce: proxiedStatuses.every((status) => status === 403) && directStatuses.every((status) => status === 200),
-      seen: `GET / gets ${proxiedStatuses.join(', ')} on the clients' ports, and ${directStatuses.join(', ')} on the nodes' own`,
+      isActive: proxiedStatuses.every((status) => status === 403) && directStatuses.every((status) => status === 200),
+      observed: `GET / gets ${proxiedStatuses.join(', ')} on the clients' ports, and ${directStatuses.join(', ')} on the nodes' own`,
     };
   },
-  expect: () => expectedFinding(null, 'network', 'infrastructure', suspect.everything),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'network', fixCategory: 'infrastructure', suspects: [suspect.wholeCluster] }),
 });

@@ -4,26 +4,33 @@ import { join } from 'node:path';
 import type { NodeSetup } from '../files/node-files.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { labTempDir } from './lab-access.js';
 import { readNodeFile } from './observe/files.js';
+import { allNodes } from './select-nodes.js';
 
-const KEY = 'limit-counted-per-node';
+const FAULT_ID = 'limit-counted-per-node';
+/** Identifies this fault's edit of the cluster file, so that `revert` can drop the edit. */
+const EDIT_KEY = `${FAULT_ID}/declared`;
 /** The rate limit. It is high enough that no other client of the lab reaches it. */
 const REQUESTS_PER_MINUTE = 300;
 const BATCH_SIZE = 20;
+/** The user whom the cluster file names for testing the limit. */
 const DECLARED_USER = 'limited';
+/** The user whose limit the proof exhausts, so that the declared user's allowance stays untouched. */
 const PROOF_USER = 'limited-witness';
 
-/** The tokens of 2 users that exist only for this fault. The cluster file declares `limited`, and the proof uses `witness`. */
+/** The tokens of 2 users that exist only for this fault. */
 interface Tokens {
-  readonly limited: string;
-  readonly witness: string;
+  readonly declaredUser: string;
+  readonly proofUser: string;
 }
 
 const usersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.users`;
 const tokensTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_api_tokens`;
 
+/** Inserts a user with an API token into MySQL, and returns the token. */
 async function addUser(lab: Lab, username: string): Promise<string> {
   const token = randomBytes(24).toString('base64url');
   await lab.mysql.root(
@@ -38,10 +45,11 @@ async function addUser(lab: Lab, username: string): Promise<string> {
   return token;
 }
 
-function withRateLimit(setup: NodeSetup): NodeSetup {
+/** Enables the limit per minute for API requests. The other limits are set so high that they never apply first. */
+function withRateLimit(config: NodeSetup): NodeSetup {
   const apiLimit = { requests_per_minute: REQUESTS_PER_MINUTE, requests_per_hour: 100 * REQUESTS_PER_MINUTE };
   const limits = { enabled: true, api: apiLimit, general: { ...apiLimit, requests_per_minute: 10 * REQUESTS_PER_MINUTE } };
-  return { ...setup, aisbf: { ...setup.aisbf, client_rate_limiting: limits } };
+  return { ...config, aisbf: { ...config.aisbf, client_rate_limiting: limits } };
 }
 
 /**
@@ -49,48 +57,52 @@ function withRateLimit(setup: NodeSetup): NodeSetup {
  * the limit on every node and declares it. The proof exhausts the limit on one node and shows that a second node still serves the same
  * user.
  */
-export const limitCountedPerNode = defineFault<Tokens>({
-  id: KEY,
+export const limitCountedPerNode = defineBuiltInFault<Tokens>({
+  id: FAULT_ID,
   title: 'a client rate limit that is meant for the whole cluster is counted per node',
-  released: false,
-  at: 'none',
-  nodes: (spec) => spec.nodes.map(({ id }) => id),
-  setup: withRateLimit,
-  async starting({ lab }) {
-    const tokens = { limited: await addUser(lab, DECLARED_USER), witness: await addUser(lab, PROOF_USER) };
-    const file = join(lab.internals.warden.dir, `${KEY}.token`);
-    await writeFile(file, tokens.limited);
+  worksOnRealNodes: false,
+  targetKind: 'none',
+  nodesToRestart: allNodes,
+  editNodeConfig: withRateLimit,
+  async injectBeforeNodesStart({ lab }) {
+    const tokens = { declaredUser: await addUser(lab, DECLARED_USER), proofUser: await addUser(lab, PROOF_USER) };
+    const file = join(labTempDir(lab), `${FAULT_ID}.token`);
+    await writeFile(file, tokens.declaredUser);
     const identity = { id: DECLARED_USER, kind: 'user' as const, username: DECLARED_USER, token: { file } };
     const rateLimit = { requests: REQUESTS_PER_MINUTE, windowSeconds: 60, counted: 'cluster' as const, identity };
-    lab.internals.cluster.put(`${KEY}/declared`, (document) => ({ ...document, rateLimit }));
+    lab.internals.cluster.put(EDIT_KEY, (clusterFile) => ({ ...clusterFile, rateLimit }));
     return tokens;
   },
-  async undo({ lab }) {
-    lab.internals.cluster.drop(`${KEY}/declared`);
+  async revert({ lab }) {
+    lab.internals.cluster.drop(EDIT_KEY);
     const addedUserIds = `SELECT id FROM ${usersTable(lab)} WHERE username IN (?, ?)`;
     await lab.mysql.root(`DELETE FROM ${tokensTable(lab)} WHERE user_id IN (${addedUserIds})`, [DECLARED_USER, PROOF_USER]);
     await lab.mysql.root(`DELETE FROM ${usersTable(lab)} WHERE username IN (?, ?)`, [DECLARED_USER, PROOF_USER]);
   },
-  async prove({ lab }, tokens) {
+  async proveActive({ lab }, tokens) {
     const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
     const limitingNodes = files.filter((file) => file.includes(`"requests_per_minute": ${REQUESTS_PER_MINUTE}`)).length;
-    const [first, second] = lab.nodes;
-    if (tokens === undefined || first === undefined || second === undefined)
-      return { inForce: false, seen: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute` };
+    const [firstNode, secondNode] = lab.nodes;
+    if (tokens === undefined || firstNode === undefined || secondNode === undefined)
+      return { isActive: false, observed: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute` };
     const path = `/api/u/${PROOF_USER}/providers`;
     let sent = 0;
     let isRejected = false;
     // Requests are sent in batches, because a busy machine could not reach the limit within 1 minute one at a time.
     while (!isRejected && sent < 2 * REQUESTS_PER_MINUTE) {
-      const replies = await Promise.all(Array.from({ length: BATCH_SIZE }, () => send(`${first.url}${path}`, { token: tokens.witness })));
+      const replies = await Promise.all(
+        Array.from({ length: BATCH_SIZE }, () => send(`${firstNode.url}${path}`, { token: tokens.proofUser })),
+      );
       isRejected = replies.some(({ status }) => status === 429);
       sent += BATCH_SIZE;
     }
-    const secondNodeStatus = (await send(`${second.url}${path}`, { token: tokens.witness })).status;
+    const secondNodeStatus = (await send(`${secondNode.url}${path}`, { token: tokens.proofUser })).status;
+    const isCountedPerNode = isRejected && secondNodeStatus !== 429;
     return {
-      inForce: limitingNodes === lab.nodes.length && isRejected && secondNodeStatus !== 429,
-      seen: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute; the first ${isRejected ? 'rejected' : 'did not reject'} a client within ${sent} requests, the second then returned ${secondNodeStatus}`,
+      isActive: limitingNodes === lab.nodes.length && isCountedPerNode,
+      observed: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute; the first ${isRejected ? 'rejected' : 'did not reject'} a client within ${sent} requests, the second then returned ${secondNodeStatus}`,
     };
   },
-  expect: () => expectedFinding(null, 'node', 'infrastructure', suspect.setting('client_rate_limiting')),
+  expectedDiagnosis: () =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.setting('client_rate_limiting')] }),
 });

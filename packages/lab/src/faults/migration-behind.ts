@@ -1,42 +1,53 @@
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 
-/** Returns a column that the checker reads under the lab's contract, with its current name and its name before the migration. */
-function migratedColumn({ contract, spec }: Lab): {
+/** A column that a migration renames. */
+interface RenamedColumn {
   readonly schema: string;
   readonly table: string;
-  readonly now: string;
-  readonly before: string;
-} {
+  readonly newName: string;
+  readonly oldName: string;
+}
+
+/**
+ * Returns a column that the checker reads. The tables depend on `contract`: whether the nodes behave as AISBF's playbook documents it, or
+ * as released.
+ */
+function migratedColumn({ contract, spec }: Lab): RenamedColumn {
   const { schema } = spec.environments.production;
   return contract === 'playbook'
-    ? { schema, table: 'providers', now: 'enabled', before: 'active' }
-    : { schema, table: 'provider_manual_disabled', now: 'user_id', before: 'owner_id' };
+    ? { schema, table: 'providers', newName: 'enabled', oldName: 'active' }
+    : { schema, table: 'provider_manual_disabled', newName: 'user_id', oldName: 'owner_id' };
 }
 
 /**
  * Fault: a migration that renames a column has not run on the shared database. The lab gives the column its old name. The proof shows that
- * the current name is missing from the table.
+ * the new name is missing from the table.
  */
-export const migrationBehind = defineFault({
+export const migrationBehind = defineBuiltInFault({
   id: 'migration-behind',
   title: 'the shared database lacks a column that this release reads',
-  released: false,
-  at: 'none',
-  async starting({ lab }) {
-    const { schema, table, now, before } = migratedColumn(lab);
-    await lab.mysql.script(`ALTER TABLE ${schema}.${table} RENAME COLUMN ${now} TO ${before}`);
-    return undefined;
+  worksOnRealNodes: false,
+  targetKind: 'none',
+  async injectBeforeNodesStart({ lab }) {
+    const { schema, table, newName, oldName } = migratedColumn(lab);
+    await lab.mysql.script(`ALTER TABLE ${schema}.${table} RENAME COLUMN ${newName} TO ${oldName}`);
   },
-  async undo({ lab }) {
-    const { schema, table, now, before } = migratedColumn(lab);
-    await lab.mysql.script(`ALTER TABLE ${schema}.${table} RENAME COLUMN ${before} TO ${now}`);
+  async revert({ lab }) {
+    const { schema, table, newName, oldName } = migratedColumn(lab);
+    await lab.mysql.script(`ALTER TABLE ${schema}.${table} RENAME COLUMN ${oldName} TO ${newName}`);
   },
-  async prove({ lab }) {
-    const { schema, table, now } = migratedColumn(lab);
-    const rows = await lab.mysql.root(`SHOW COLUMNS FROM ${schema}.${table} LIKE '${now}'`);
-    return { inForce: rows.length === 0, seen: `${table} ${rows.length === 0 ? 'lacks' : 'has'} the column ${now}` };
+  async proveActive({ lab }) {
+    const { schema, table, newName } = migratedColumn(lab);
+    const rows = await lab.mysql.root(`SHOW COLUMNS FROM ${schema}.${table} LIKE '${newName}'`);
+    return { isActive: rows.length === 0, observed: `${table} ${rows.length === 0 ? 'lacks' : 'has'} the column ${newName}` };
   },
-  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.store('mysql')],
+    }),
 });

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
 import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
@@ -8,18 +8,23 @@ import { type BackgroundTask, repeatInBackground } from './repeat-in-background.
 interface FaultState {
   readonly sessions: HeldSessions;
   /** The value of `max_connections` before the fault. */
-  readonly before: number;
+  readonly originalLimit: number;
+  /** Keeps occupying slots that become free. */
   readonly refilling: BackgroundTask;
 }
 
-const readMaxConnections = async ({ mysql }: Lab): Promise<number> =>
-  Number((await mysql.root('SELECT @@GLOBAL.max_connections AS n'))[0]?.['n']);
+async function readMaxConnections({ mysql }: Lab): Promise<number> {
+  const [row] = await mysql.root('SELECT @@GLOBAL.max_connections AS n');
+  return Number(row?.['n']);
+}
 
 /** The server counts as full after this many refusals in a row, because a node's connection may end meanwhile and free a slot. */
 const REFUSALS_WHEN_FULL = 5;
 
 const REFILL_INTERVAL_MS = 200;
+const RETRY_DELAY_MS = 20;
 
+/** Opens sessions until the server is full. They use the staging environment's account, which plays the other client. */
 async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
   for (let refused = 0; refused < REFUSALS_WHEN_FULL; ) {
     try {
@@ -27,7 +32,7 @@ async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
       refused = 0;
     } catch {
       refused++;
-      await setTimeout(20);
+      await setTimeout(RETRY_DELAY_MS);
     }
   }
 }
@@ -36,28 +41,29 @@ async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
  * Fault: another client holds every connection that the shared MySQL accepts. The lab lowers `max_connections` and keeps all slots
  * occupied. The proof shows that one more login gets "Too many connections".
  */
-export const mysqlConnectionLimit = defineFault<FaultState>({
+export const mysqlConnectionLimit = defineBuiltInFault<FaultState>({
   id: 'mysql-connection-limit',
   title: 'other clients hold every connection that the shared MySQL accepts',
-  released: true,
-  at: 'none',
+  worksOnRealNodes: true,
+  targetKind: 'none',
   // MariaDB accepts no limit below 10.
-  ranges: { connections: [10, 80] },
-  async standing({ lab, drawn }) {
-    const [sessions, before] = [createHeldSessions(lab), await readMaxConnections(lab)];
-    await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(drawn('connections'))}`);
+  randomParameters: { connections: { min: 10, max: 80 } },
+  async injectAndReturnState({ lab, parameter }) {
+    const sessions = createHeldSessions(lab);
+    const originalLimit = await readMaxConnections(lab);
+    await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(parameter('connections'))}`);
     await occupyAllConnections(sessions);
     // A node may close an idle connection later, and the free slot would end the fault.
-    return { sessions, before, refilling: repeatInBackground(lab, REFILL_INTERVAL_MS, () => occupyAllConnections(sessions)) };
+    return { sessions, originalLimit, refilling: repeatInBackground(lab, REFILL_INTERVAL_MS, () => occupyAllConnections(sessions)) };
   },
-  async undo({ lab }, state) {
+  async revert({ lab }, state) {
     await state?.refilling.stop();
     await state?.sessions.end();
-    if (state !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${state.before}`);
+    if (state !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${state.originalLimit}`);
   },
-  async prove({ lab }) {
+  async proveActive({ lab }) {
     const refusal = await tryNodeLogin(lab, 'production');
-    return { inForce: refusal?.includes('Too many connections') === true, seen: `one more connection: ${refusal ?? 'accepted'}` };
+    return { isActive: refusal?.includes('Too many connections') === true, observed: `one more connection: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.store('mysql')] }),
 });

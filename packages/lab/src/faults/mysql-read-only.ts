@@ -1,5 +1,5 @@
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { createHeldSessions } from './mysql-sessions.js';
 
@@ -21,16 +21,22 @@ async function tryUpdate(lab: Lab): Promise<string | undefined> {
  * Fault: the primary's address leads to a read-only server, as after a failover. The lab sets `read_only`. The proof shows that the nodes'
  * account cannot run an UPDATE.
  */
-export const mysqlReadOnly = defineFault({
+export const mysqlReadOnly = defineBuiltInFault({
   id: 'mysql-read-only',
   title: 'the shared MySQL is read-only',
-  released: true,
-  at: 'none',
-  started: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 1'),
-  undo: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 0'),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  injectAfterNodesStart: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 1'),
+  revert: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 0'),
+  async proveActive({ lab }) {
     const refusal = await tryUpdate(lab);
-    return { inForce: refusal?.includes('read-only') === true, seen: `an update by the nodes' account: ${refusal ?? 'accepted'}` };
+    return { isActive: refusal?.includes('read-only') === true, observed: `an update by the nodes' account: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.store('mysql')],
+    }),
 });

@@ -9,12 +9,13 @@ export interface HeldSessions {
    * @throws the server's error if it refuses the login
    */
   open(environment: EnvironmentName): Promise<Connection>;
-  /** Ends all sessions, on the server too: a session that waits for a lock would not notice that its client has gone. */
+  /** Ends all sessions. It kills them on the server too, because a session that waits for a lock would not notice a closed socket. */
   end(): Promise<void>;
 }
 
+/** Creates an empty set of sessions for the lab's MySQL. */
 export function createHeldSessions({ mysql, spec, internals: { secrets } }: Lab): HeldSessions {
-  const held: Connection[] = [];
+  const openConnections: Connection[] = [];
   return {
     async open(environment) {
       const { account, schema } = spec.environments[environment];
@@ -26,12 +27,14 @@ export function createHeldSessions({ mysql, spec, internals: { secrets } }: Lab)
         connectTimeout: 5_000,
         allowPublicKeyRetrieval: true,
       });
+      // Without a listener, an error on an idle connection would crash the process.
       connection.on('error', () => undefined);
-      held.push(connection);
+      openConnections.push(connection);
       return connection;
     },
     async end() {
-      for (const connection of held.splice(0).toReversed()) {
+      const newestFirst = openConnections.splice(0).toReversed();
+      for (const connection of newestFirst) {
         // KILL fails if the session has already ended.
         await mysql.script(`KILL ${connection.threadId}`).catch(() => undefined);
         connection.destroy();

@@ -1,5 +1,5 @@
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { createHeldSessions } from './mysql-sessions.js';
 
@@ -21,7 +21,8 @@ async function measureExtraLoginMs(lab: Lab): Promise<number> {
   const sessions = createHeldSessions(lab);
   try {
     const nodeLoginMs = await measureMs(async () => (await sessions.open('production')).query('SELECT 1'));
-    return nodeLoginMs - (await measureMs(() => lab.mysql.root('SELECT 1')));
+    const rootLoginMs = await measureMs(() => lab.mysql.root('SELECT 1'));
+    return nodeLoginMs - rootLoginMs;
   } finally {
     await sessions.end();
   }
@@ -31,20 +32,25 @@ async function measureExtraLoginMs(lab: Lab): Promise<number> {
  * Fault: every new MySQL connection is delayed, as when the server resolves client names through a slow DNS. The lab puts a sleep into
  * `init_connect`, which MySQL skips for root. The proof takes the median of 3 comparisons between the nodes' account and root.
  */
-export const mysqlSlow = defineFault({
+export const mysqlSlow = defineBuiltInFault({
   id: 'mysql-slow',
   title: 'the shared MySQL is slow to accept connections',
-  released: true,
-  waits: true,
-  at: 'none',
-  ranges: { delayMs: [400, 1600] },
-  started: ({ lab, drawn }) => lab.mysql.script(`SET GLOBAL init_connect = 'DO SLEEP(${(drawn('delayMs') / 1000).toFixed(3)})'`),
-  undo: ({ lab }) => lab.mysql.script("SET GLOBAL init_connect = ''"),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  slowToDiagnose: true,
+  targetKind: 'none',
+  randomParameters: { delayMs: { min: 400, max: 1600 } },
+  injectAfterNodesStart: ({ lab, parameter }) =>
+    lab.mysql.script(`SET GLOBAL init_connect = 'DO SLEEP(${(parameter('delayMs') / 1000).toFixed(3)})'`),
+  revert: ({ lab }) => lab.mysql.script("SET GLOBAL init_connect = ''"),
+  async proveActive({ lab }) {
     const samplesMs: number[] = [];
     for (let sample = 0; sample < SAMPLES; sample++) samplesMs.push(await measureExtraLoginMs(lab));
-    const medianMs = Math.round(samplesMs.toSorted((a, b) => a - b)[1] ?? 0);
-    return { inForce: medianMs >= MIN_EXTRA_LOGIN_MS, seen: `a login of the nodes' account takes ${medianMs} ms longer than one of root` };
+    const sortedMs = samplesMs.toSorted((a, b) => a - b);
+    const medianMs = Math.round(sortedMs[Math.floor(SAMPLES / 2)] ?? 0);
+    return {
+      isActive: medianMs >= MIN_EXTRA_LOGIN_MS,
+      observed: `a login of the nodes' account takes ${medianMs} ms longer than one of root`,
+    };
   },
-  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.store('mysql')] }),
 });

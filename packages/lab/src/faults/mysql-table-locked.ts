@@ -1,10 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { createHeldSessions, type HeldSessions } from './mysql-sessions.js';
 
-/** A node reads both tables to look up a token. */
+const MAX_POLLS = 100;
+const POLL_INTERVAL_MS = 50;
+
+/** The tables that can be locked. A node reads both to look up a token. */
 const TABLES = ['user_api_tokens', 'users'];
 
 /** Counts the ALTER TABLE statements that wait for a lock on the table. */
@@ -14,32 +17,36 @@ const countBlockedMigrations = async ({ mysql }: Lab, table: string): Promise<nu
 };
 
 /**
- * Fault: a migration waits for a transaction that was left open, and all readers of the table queue behind the migration. The lab opens
- * both sessions. The proof finds the waiting migration in the process list.
+ * Fault: a migration waits for a transaction that was left open, and all readers of the table queue behind the migration. The lab opens one
+ * session for the transaction and one for the migration. The proof finds the waiting migration in the process list.
  */
-export const mysqlTableLocked = defineFault<HeldSessions>({
+export const mysqlTableLocked = defineBuiltInFault<HeldSessions>({
   id: 'mysql-table-locked',
   title: 'a blocked migration blocks every reader of a table',
-  released: true,
-  waits: true,
-  at: 'table',
-  targets: () => TABLES,
-  async starting({ lab }) {
+  worksOnRealNodes: true,
+  slowToDiagnose: true,
+  targetKind: 'table',
+  possibleTargets: () => TABLES,
+  async injectBeforeNodesStart({ lab }) {
     return createHeldSessions(lab);
   },
-  async started({ lab, place: table }, sessions) {
+  async injectAfterNodesStart({ lab, target: table }, sessions) {
     const openTransaction = await sessions?.open('production');
     await openTransaction?.query('START TRANSACTION');
     await openTransaction?.query(`SELECT COUNT(*) FROM ${table}`);
     const migration = await sessions?.open('production');
     // The statement never gets the lock. It ends when its session is killed.
     migration?.query(`ALTER TABLE ${table} COMMENT = 'migrated'`).catch(() => undefined);
-    for (let tries = 0; tries < 100 && (await countBlockedMigrations(lab, table)) === 0; tries++) await setTimeout(50);
+    for (let poll = 0; poll < MAX_POLLS; poll++) {
+      const isBlocked = (await countBlockedMigrations(lab, table)) > 0;
+      if (isBlocked) return;
+      await setTimeout(POLL_INTERVAL_MS);
+    }
   },
-  undo: async (_, sessions) => sessions?.end(),
-  async prove({ lab, place: table }) {
+  revert: async (_context, sessions) => sessions?.end(),
+  async proveActive({ lab, target: table }) {
     const migrations = await countBlockedMigrations(lab, table);
-    return { inForce: migrations > 0, seen: `${migrations} migrations of ${table} wait for a lock` };
+    return { isActive: migrations > 0, observed: `${migrations} migrations of ${table} wait for a lock` };
   },
-  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.store('mysql')] }),
 });

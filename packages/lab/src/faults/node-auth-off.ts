@@ -1,27 +1,35 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { countProviderCalls } from './lab-access.js';
 import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 /**
  * Fault: one node has authentication disabled, which is AISBF's default. The lab restarts the node with that setting. The proof shows that
  * a chat without a token reaches the provider.
  */
-export const nodeAuthOff = defineFault({
+export const nodeAuthOff = defineBuiltInFault({
   id: 'node-auth-off',
   title: 'authentication is disabled on one node',
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, auth: { ...setup.aisbf.auth, enabled: false } } }),
-  async prove({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => ({ ...config, aisbf: { ...config.aisbf, auth: { ...config.aisbf.auth, enabled: false } } }),
+  async proveActive({ lab, target }) {
     const provider = defaultLabProvider(lab).id;
-    const callsBefore = await lab.upstreams.count(provider);
+    const callsBefore = await countProviderCalls(lab, provider);
     const response = await sendUniqueChat(lab, lab.node(target), { token: false });
-    const providerCalls = (await lab.upstreams.count(provider)) - callsBefore;
+    const providerCalls = (await countProviderCalls(lab, provider)) - callsBefore;
     return {
-      inForce: providerCalls === 1,
-      seen: `a chat without a token gets ${summarizeReply(response)}; ${providerCalls} requests reached the provider`,
+      isActive: providerCalls === 1,
+      observed: `a chat without a token gets ${summarizeReply(response)}; ${providerCalls} requests reached the provider`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'auth',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,36 +1,43 @@
-import { defineFault } from './define-fault.js';
-import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
+import { nodeUrls } from './lab-access.js';
 import { countStreamChunks } from './observe/stream.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
 
-/** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
+/** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
 
 /**
  * Fault: a proxy in front of one node buffers streams until they are complete. The proof checks that streams through the proxy arrive in
  * fewer than half as many chunks as on the node's own port, which bypasses it.
  */
-export const nodeBuffersStreams = defineFault({
+export const nodeBuffersStreams = defineBuiltInFault({
   id: 'node-buffers-streams',
   title: 'a proxy in front of one node buffers streams until they are complete',
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
-  targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target }) => addNodeProxy(lab, target, { kind: 'hold' }),
-  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
-    const [proxiedChunks, directChunks]: [number[], number[]] = [[], []];
+  possibleTargets: allNodesIfAtLeast(2),
+  // A proxy of the kind `hold` holds each stream back until it is complete.
+  injectAndReturnState: ({ lab, target }) => addNodeProxy(lab, target, { kind: 'hold' }),
+  revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const proxiedChunks: number[] = [];
+    const directChunks: number[] = [];
     for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
-      proxiedChunks.push(await countStreamChunks(lab, url));
-      directChunks.push(await countStreamChunks(lab, `http://${own.host}:${own.port}`));
+      proxiedChunks.push(await countStreamChunks(lab, proxiedUrl));
+      directChunks.push(await countStreamChunks(lab, directUrl));
     }
     const maxDirectChunks = Math.max(...directChunks);
+    const doesNodeStream = maxDirectChunks > 2;
+    const isBuffered = proxiedChunks.every((chunks) => chunks < maxDirectChunks / 2);
     return {
-      inForce: maxDirectChunks > 2 && proxiedChunks.every((chunks) => chunks * 2 < maxDirectChunks),
-      seen: `streams arrive in ${proxiedChunks.join(', ')} chunks on the clients' port, in ${directChunks.join(', ')} on its own`,
+      isActive: doesNodeStream && isBuffered,
+      observed: `streams arrive in ${proxiedChunks.join(', ')} chunks on the clients' port, in ${directChunks.join(', ')} on its own`,
     };
   },
-  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

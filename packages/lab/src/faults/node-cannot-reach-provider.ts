@@ -1,43 +1,57 @@
+import type { Lab } from '../lab.js';
+import type { LabNode } from '../lab-parts.js';
 import { providerOf } from '../spec/spec.js';
-import { defineFault, splitNodeProviderTarget } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
+import { splitNodeProviderTarget } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { providerEndpoint } from './lab-access.js';
 import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 import { listens } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 
+/** Returns a node's link to a provider: the TCP proxy that carries the node's outbound connections to that provider. */
+function linkToProvider(lab: Lab, node: LabNode, provider: string) {
+  return node.egress.wire(providerOf(lab.spec, provider).host);
+}
+
 /**
- * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's outbound link (`wire`) to
- * the provider. The proof connects to every node's link and to the provider itself.
+ * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's link to the provider. The
+ * proof connects to every node's link and to the provider itself.
  */
-export const nodeCannotReachProvider = defineFault({
+export const nodeCannotReachProvider = defineBuiltInFault({
   id: 'node-cannot-reach-provider',
   title: 'one node cannot reach one provider',
-  released: true,
-  at: 'node/provider',
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node/provider',
+  async injectAfterNodesStart({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    await lab.node(node).egress.wire(providerOf(lab.spec, provider).host).refuse();
+    await linkToProvider(lab, lab.node(node), provider).refuse();
   },
-  async undo({ lab, place: target }) {
+  async revert({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    await lab.node(node).egress.wire(providerOf(lab.spec, provider).host).revert();
+    await linkToProvider(lab, lab.node(node), provider).revert();
     await clearProviderCooldown(lab, provider);
     // The restart clears the failures that the node has counted against the provider.
     await lab.node(node).restart();
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    const { host } = providerOf(lab.spec, provider);
-    const isLinkOpen = await Promise.all(lab.nodes.map((labNode) => listens({ host: '127.0.0.1', port: labNode.egress.wire(host).port })));
-    const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map(({ spec }) => spec.id);
-    const isProviderUp = await listens(lab.upstreams.endpoint(provider));
+    const linkPorts = lab.nodes.map((labNode) => linkToProvider(lab, labNode, provider).port);
+    const isLinkOpen = await Promise.all(linkPorts.map((port) => listens({ host: '127.0.0.1', port })));
+    const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map((labNode) => labNode.spec.id);
+    const isProviderUp = await listens(providerEndpoint(lab, provider));
     return {
-      inForce: isProviderUp && differsFromSomeNode(node, cutOffNodes, lab),
-      seen: `${provider} is ${isProviderUp ? 'up' : 'down'}; the link to it is closed for ${cutOffNodes.length === 0 ? 'no node' : cutOffNodes.join(', ')}`,
+      isActive: isProviderUp && differsFromSomeNode(node, cutOffNodes, lab),
+      observed: `${provider} is ${isProviderUp ? 'up' : 'down'}; the link to it is closed for ${cutOffNodes.length === 0 ? 'no node' : cutOffNodes.join(', ')}`,
     };
   },
-  expect(spec, target) {
+  expectedDiagnosis(labSpec, target) {
     const { node, provider } = splitNodeProviderTarget(target);
-    return expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    return expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, node), suspect.provider(provider)],
+    });
   },
 });

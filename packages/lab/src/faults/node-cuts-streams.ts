@@ -1,30 +1,34 @@
-import { defineFault } from './define-fault.js';
-import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
+import { nodeUrls } from './lab-access.js';
 import { isStreamComplete } from './observe/stream.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
 
 /**
  * Fault: a proxy in front of one node truncates streams after a random number of bytes. The proof requests a stream through the proxy and
  * on the node's own port, which bypasses it.
  */
-export const nodeCutsStreams = defineFault({
+export const nodeCutsStreams = defineBuiltInFault({
   id: 'node-cuts-streams',
   title: 'a proxy in front of one node ends streams before they are complete',
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
-  targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  ranges: { bytes: [100, 500] },
-  standing: ({ lab, place: target, drawn }) => addNodeProxy(lab, target, { kind: 'cut', afterBytes: Math.round(drawn('bytes')) }),
-  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
-    const isCompleteWithProxy = await isStreamComplete(lab, url);
-    const isCompleteWithoutProxy = await isStreamComplete(lab, `http://${own.host}:${own.port}`);
+  possibleTargets: allNodesIfAtLeast(2),
+  randomParameters: { bytes: { min: 100, max: 500 } },
+  injectAndReturnState: ({ lab, target, parameter }) =>
+    addNodeProxy(lab, target, { kind: 'cut', afterBytes: Math.round(parameter('bytes')) }),
+  revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const isCompleteWithProxy = await isStreamComplete(lab, proxiedUrl);
+    const isCompleteWithoutProxy = await isStreamComplete(lab, directUrl);
     return {
-      inForce: !isCompleteWithProxy && isCompleteWithoutProxy,
-      seen: `a stream is ${isCompleteWithProxy ? 'complete' : 'truncated'} on the clients' port, and ${isCompleteWithoutProxy ? 'complete' : 'truncated'} on its own`,
+      isActive: !isCompleteWithProxy && isCompleteWithoutProxy,
+      observed: `a stream is ${isCompleteWithProxy ? 'complete' : 'truncated'} on the clients' port, and ${isCompleteWithoutProxy ? 'complete' : 'truncated'} on its own`,
     };
   },
-  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

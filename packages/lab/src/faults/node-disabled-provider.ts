@@ -2,11 +2,16 @@ import { z } from 'zod';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
-import { defineFault, splitNodeProviderTarget } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
+import { splitNodeProviderTarget } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { labGlobalToken } from './lab-access.js';
 import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 
+/** A cooldown is the time for which nodes avoid a provider after it has failed. */
 const COOLDOWN_SECONDS = 3600;
+/** The cooldown's Redis key expires a little after the cooldown itself. */
+const KEY_TTL_SECONDS = COOLDOWN_SECONDS + 60;
 
 const providerHealthSchema = z.record(z.string(), z.looseObject({ status: z.string() }));
 
@@ -15,7 +20,7 @@ const cooldownKey = (lab: Lab, provider: string): string =>
 
 /** Fetches a node's view of provider health. As a side effect, the node reads the cooldowns in Redis and remembers them. */
 async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Record<string, { readonly status: string }>>> {
-  const { text } = await send(`${node.url}/api/v1/providers/health`, { token: lab.internals.secrets.own });
+  const { text } = await send(`${node.url}/api/v1/providers/health`, { token: labGlobalToken(lab) });
   return providerHealthSchema.parse(JSON.parse(text));
 }
 
@@ -24,33 +29,39 @@ async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Re
  * keeps it until its deadline, even if the key is deleted or another node succeeds. The lab writes the key, lets only this node read it,
  * and deletes it. The proof shows that the key is gone and that this node, unlike the others, reports the provider as unavailable.
  */
-export const nodeDisabledProvider = defineFault({
+export const nodeDisabledProvider = defineBuiltInFault({
   id: 'node-disabled-provider',
   title: 'only one node keeps a provider disabled',
-  released: true,
-  at: 'node/provider',
-  nodes: (_spec, target) => [splitNodeProviderTarget(target).node],
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node/provider',
+  nodesToRestart: (_labSpec, target) => [splitNodeProviderTarget(target).node],
+  async injectAfterNodesStart({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    const until = `\0${Date.now() / 1000 + COOLDOWN_SECONDS}`;
-    await lab.redis.command('SET', cooldownKey(lab, provider), until, 'EX', String(COOLDOWN_SECONDS + 60));
+    // Nodes store the deadline as a NUL byte followed by Unix time in seconds.
+    const deadline = `\0${Date.now() / 1000 + COOLDOWN_SECONDS}`;
+    await lab.redis.command('SET', cooldownKey(lab, provider), deadline, 'EX', String(KEY_TTL_SECONDS));
     await fetchProviderHealth(lab, lab.node(node));
     await lab.redis.command('DEL', cooldownKey(lab, provider));
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
     const keyCount = await lab.redis.command('EXISTS', cooldownKey(lab, provider));
     const healthByNode = await Promise.all(lab.nodes.map((labNode) => fetchProviderHealth(lab, labNode)));
     const nodesInCooldown = lab.nodes
       .filter((_, index) => healthByNode[index]?.[provider]?.status === 'unavailable')
-      .map(({ spec }) => spec.id);
+      .map((labNode) => labNode.spec.id);
     return {
-      inForce: keyCount === 0 && differsFromSomeNode(node, nodesInCooldown, lab),
-      seen: `Redis ${keyCount === 0 ? 'has no' : 'has a'} cooldown for ${provider}; ${nodesInCooldown.length === 0 ? 'no node' : nodesInCooldown.join(', ')} reports it as unavailable`,
+      isActive: keyCount === 0 && differsFromSomeNode(node, nodesInCooldown, lab),
+      observed: `Redis ${keyCount === 0 ? 'has no' : 'has a'} cooldown for ${provider}; ${nodesInCooldown.length === 0 ? 'no node' : nodesInCooldown.join(', ')} reports it as unavailable`,
     };
   },
-  expect(spec, target) {
+  expectedDiagnosis(labSpec, target) {
     const { node, provider } = splitNodeProviderTarget(target);
-    return expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    return expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, node), suspect.provider(provider)],
+    });
   },
 });

@@ -1,6 +1,7 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { proveUsesSqlite } from './observe/on-sqlite.js';
+import { onlyTargetNode } from './select-nodes.js';
 import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
 
 /**
@@ -8,18 +9,23 @@ import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.j
  * configured for MySQL. The lab blocks MySQL during a restart. The proof checks that the file exists and that the node sends nothing to
  * MySQL.
  */
-export const nodeFellBackToSqlite = defineFault({
+export const nodeFellBackToSqlite = defineBuiltInFault({
   id: 'node-fell-back-to-sqlite',
   title: 'MySQL was unreachable while a node started',
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  async starting({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  async injectBeforeNodesStart({ lab, target }) {
     await cutMysql([lab.node(target)]);
-    return undefined;
   },
-  started: ({ lab, place: target }) => restoreMysql([lab.node(target)]),
-  undo: ({ lab, place: target }) => stopAndDeleteSqlite([lab.node(target)]),
-  prove: ({ lab, place: target }) => proveUsesSqlite(lab, lab.node(target)),
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  injectAfterNodesStart: ({ lab, target }) => restoreMysql([lab.node(target)]),
+  revert: ({ lab, target }) => stopAndDeleteSqlite([lab.node(target)]),
+  proveActive: ({ lab, target }) => proveUsesSqlite(lab, lab.node(target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

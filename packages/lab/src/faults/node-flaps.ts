@@ -1,39 +1,48 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { nodeUrls } from './lab-access.js';
 import { replyWithin } from './observe/reply.js';
 
 const RESET_EVERY_NTH = 3;
+const EXPECTED_RESETS = 2;
+const PROOF_CONNECTIONS = EXPECTED_RESETS * RESET_EVERY_NTH;
 const TIMEOUT_MS = 2000;
 
 /**
  * Fault: every third new connection to a node is reset, while established connections keep working. The lab sets this on the TCP proxies
- * (`wires`) through which clients and the balancer reach the node. The proof loses exactly 2 of 6 connections there, while the node's own
- * port responds.
+ * (`wires`) through which clients and the balancer reach the node. The proof shows that exactly 2 of 6 connections through the clients'
+ * proxy fail, while the node's own port responds.
  */
-export const nodeFlaps = defineFault({
+export const nodeFlaps = defineBuiltInFault({
   id: 'node-flaps',
   title: 'a node resets every third new connection',
-  released: true,
-  at: 'node',
-  async started({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    client.reset(RESET_EVERY_NTH);
-    balancer.reset(RESET_EVERY_NTH);
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    clientLink.reset(RESET_EVERY_NTH);
+    balancerLink.reset(RESET_EVERY_NTH);
   },
-  async undo({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    await Promise.all([client.revert(), balancer.revert()]);
+  async revert({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
   },
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
-    const directReply = await replyWithin(`http://${own.host}:${own.port}/`, TIMEOUT_MS);
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const directReply = await replyWithin(`${directUrl}/`, TIMEOUT_MS);
     let lost = 0;
-    for (let attempt = 0; attempt < 2 * RESET_EVERY_NTH; attempt += 1)
-      if ((await replyWithin(`${url}/`, TIMEOUT_MS)) === undefined) lost += 1;
+    for (let attempt = 0; attempt < PROOF_CONNECTIONS; attempt += 1)
+      if ((await replyWithin(`${proxiedUrl}/`, TIMEOUT_MS)) === undefined) lost += 1;
     return {
-      inForce: directReply?.status === 200 && lost === 2,
-      seen: `${lost} of ${2 * RESET_EVERY_NTH} new connections are lost on the clients' port; its own port returns ${directReply?.status ?? 'nothing'}`,
+      isActive: directReply?.status === 200 && lost === EXPECTED_RESETS,
+      observed: `${lost} of ${PROOF_CONNECTIONS} new connections are lost on the clients' port; its own port returns ${directReply?.status ?? 'nothing'}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,5 +1,6 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { directEndpoint } from './lab-access.js';
 import { replyWithin } from './observe/reply.js';
 import { listens } from './observe/tcp.js';
 
@@ -13,28 +14,34 @@ const rootUrl = ({ host, port }: { readonly host: string; readonly port: number 
  * Fault: a node hangs. The lab freezes its process, so the kernel still accepts connections for it. The proof shows that the node's own
  * port is open and that `GET /` times out.
  */
-export const nodeHangs = defineFault({
+export const nodeHangs = defineBuiltInFault({
   id: 'node-hangs',
   title: 'a node accepts connections and never responds',
-  released: true,
-  at: 'node',
-  waits: true,
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  slowToDiagnose: true,
+  async injectAfterNodesStart({ lab, target }) {
     await lab.node(target).freeze();
   },
-  async undo({ lab, place: target }) {
+  async revert({ lab, target }) {
     const node = lab.node(target);
     await node.thaw();
-    await replyWithin(rootUrl(node.own), CATCH_UP_MS);
+    await replyWithin(rootUrl(directEndpoint(node)), CATCH_UP_MS);
   },
-  async prove({ lab, place: target }) {
-    const { own } = lab.node(target);
-    const isOpen = await listens(own);
-    const reply = await replyWithin(rootUrl(own), TIMEOUT_MS);
+  async proveActive({ lab, target }) {
+    const endpoint = directEndpoint(lab.node(target));
+    const isOpen = await listens(endpoint);
+    const reply = await replyWithin(rootUrl(endpoint), TIMEOUT_MS);
     return {
-      inForce: isOpen && reply === undefined,
-      seen: `its own port is ${isOpen ? 'open' : 'closed'}; GET / gets ${reply === undefined ? `no response within ${TIMEOUT_MS} ms` : reply.status}`,
+      isActive: isOpen && reply === undefined,
+      observed: `its own port is ${isOpen ? 'open' : 'closed'}; GET / gets ${reply === undefined ? `no response within ${TIMEOUT_MS} ms` : reply.status}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

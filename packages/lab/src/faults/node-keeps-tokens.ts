@@ -1,28 +1,36 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { probeAsUser } from './observe/chat.js';
+import { requestWithUserToken } from './observe/chat.js';
 import { watchMysql } from './observe/mysql-log.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 /**
- * Fault: a node caches token lookups forever, as a patch to relieve the database might. The lab restarts a fake node with a switch
- * (`quirk`) for this. The proof sends the same user token twice and shows that the second request causes no MySQL statement.
+ * Fault: a node caches token lookups forever, as a patch to relieve the database might. The lab restarts a fake node with this bug switched
+ * on in its `quirks`. The proof sends the same user token twice and shows that the second request causes no MySQL statement.
  */
-export const nodeKeepsTokens = defineFault({
+export const nodeKeepsTokens = defineBuiltInFault({
   id: 'node-keeps-tokens',
   title: 'a node does not look a token up again once it has found it',
-  released: false,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, quirks: [...setup.quirks, 'keeps-tokens'] }),
-  async prove({ lab, place: target }) {
+  worksOnRealNodes: false,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'keeps-tokens'] }),
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
-    const first = await probeAsUser(lab, node);
-    const statements = await watchMysql(lab.mysql, () => probeAsUser(lab, node));
+    const firstResponse = await requestWithUserToken(lab, node);
+    const statements = await watchMysql(lab.mysql, () => requestWithUserToken(lab, node));
     const nodeStatements = statements.filter(({ host }) => host === node.spec.host);
+    // The request uses a path that is closed to users, so a valid user token gets 403.
     return {
-      inForce: first.status === 403 && nodeStatements.length === 0,
-      seen: `MySQL logs ${nodeStatements.length} statements from ${target} at the second request with a user's token`,
+      isActive: firstResponse.status === 403 && nodeStatements.length === 0,
+      observed: `MySQL logs ${nodeStatements.length} statements from ${target} at the second request with a user's token`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'auth',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

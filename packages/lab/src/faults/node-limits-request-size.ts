@@ -1,35 +1,40 @@
 import { MAX_BODY_BYTES } from '../files/cluster-document.js';
-import { defineFault } from './define-fault.js';
-import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
+import { nodeUrls } from './lab-access.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
+
+/** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
+const MARGIN_BYTES = 1000;
 
 /**
  * Fault: a proxy in front of one node still has a low body size limit, which was raised on the others. The proof sends a request just
  * below the limit that the cluster file declares, and expects 413 from the proxy but not on the node's own port.
  */
-export const nodeLimitsRequestSize = defineFault({
+export const nodeLimitsRequestSize = defineBuiltInFault({
   id: 'node-limits-request-size',
   title: 'a proxy in front of one node refuses large requests that the other nodes accept',
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // With only 1 node, this would look like a fault of the whole cluster.
-  targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  ranges: { kilobytes: [20, 1600] },
-  standing: ({ lab, place: target, drawn }) =>
-    addNodeProxy(lab, target, { kind: 'small', maxBytes: Math.round(1000 * drawn('kilobytes')) }),
-  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
-    const bytes = MAX_BODY_BYTES - 1000;
-    const [proxiedStatus, directStatus] = [
-      await statusOfLargeRequest(lab, url, bytes),
-      await statusOfLargeRequest(lab, `http://${own.host}:${own.port}`, bytes),
-    ];
+  possibleTargets: allNodesIfAtLeast(2),
+  randomParameters: { kilobytes: { min: 20, max: 1600 } },
+  // A proxy of the kind `small` accepts only bodies up to `maxBytes`.
+  injectAndReturnState: ({ lab, target, parameter }) =>
+    addNodeProxy(lab, target, { kind: 'small', maxBytes: Math.round(1000 * parameter('kilobytes')) }),
+  revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const bytes = MAX_BODY_BYTES - MARGIN_BYTES;
+    const proxiedStatus = await statusOfLargeRequest(lab, proxiedUrl, bytes);
+    const directStatus = await statusOfLargeRequest(lab, directUrl, bytes);
     return {
-      inForce: proxiedStatus === 413 && directStatus !== 413,
-      seen: `a request of ${bytes} bytes gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
+      isActive: proxiedStatus === 413 && directStatus !== 413,
+      observed: `a request of ${bytes} bytes gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
     };
   },
-  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

@@ -1,6 +1,7 @@
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { nodeUrls } from './lab-access.js';
 
 const TIMEOUT_MS = 2000;
 
@@ -12,35 +13,43 @@ async function requestLongResponse(url: string, token: string, bytes: number): P
 }
 
 /**
- * Fault: a hop in front of a node has too small an MTU, so long responses stall. The TCP proxies (`wires`) through which clients and the
- * balancer reach the node simulate this. The proof shows that a long response arrives only on the node's own port, and a short one through
- * the proxy too.
+ * Fault: a router in front of a node has too small an MTU, so long responses stall. The TCP proxies (`wires`) through which clients and the
+ * balancer reach the node simulate this. The proof shows that a long response arrives on the node's own port but not through the proxy,
+ * which passes only short ones.
  */
-export const nodeLosesLongResponses = defineFault({
+export const nodeLosesLongResponses = defineBuiltInFault({
   id: 'node-loses-long-responses',
   title: 'long responses of a node never arrive',
-  released: true,
-  at: 'node',
-  ranges: { bytes: [600, 8000] },
-  async started({ lab, place: target, drawn }) {
-    const { client, balancer } = lab.node(target).wires;
-    for (const wire of [client, balancer]) wire.loseLongResponses(Math.round(drawn('bytes')));
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  randomParameters: { bytes: { min: 600, max: 8000 } },
+  async injectAfterNodesStart({ lab, target, parameter }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    for (const link of [clientLink, balancerLink]) link.loseLongResponses(Math.round(parameter('bytes')));
   },
-  async undo({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    await Promise.all([client.revert(), balancer.revert()]);
+  async revert({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
   },
-  async prove({ lab, place: target, drawn }) {
-    const { own, url } = lab.node(target);
-    const limit = Math.round(drawn('bytes'));
-    const [token = ''] = lab.node(target).setup.current().aisbf.auth.tokens;
-    const directLength = await requestLongResponse(`http://${own.host}:${own.port}`, token, limit);
-    const proxiedLength = await requestLongResponse(url, token, limit);
-    const shortReply = await send(`${url}/`, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+  async proveActive({ lab, target, parameter }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const limitBytes = Math.round(parameter('bytes'));
+    const configuredTokens = lab.node(target).setup.current().aisbf.auth.tokens;
+    const [token = ''] = configuredTokens;
+    const directLength = await requestLongResponse(directUrl, token, limitBytes);
+    const proxiedLength = await requestLongResponse(proxiedUrl, token, limitBytes);
+    const shortReply = await send(`${proxiedUrl}/`, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+    const isLongResponseLost = directLength !== undefined && proxiedLength === undefined;
     return {
-      inForce: directLength !== undefined && proxiedLength === undefined && shortReply?.status === 200,
-      seen: `a response of more than ${limit} bytes: ${directLength ?? 'no'} bytes on its own port, ${proxiedLength ?? 'no'} bytes on the clients' port; a short one gets ${shortReply?.status ?? 'nothing'} there`,
+      isActive: isLongResponseLost && shortReply?.status === 200,
+      observed: `a response of more than ${limitBytes} bytes: ${directLength ?? 'no'} bytes on its own port, ${proxiedLength ?? 'no'} bytes on the clients' port; a short one gets ${shortReply?.status ?? 'nothing'} there`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,20 +1,24 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { sendUniqueChat, summarizeReply } from './observe/chat.js';
 import { responsesWritten, watchRedis } from './observe/redis-monitor.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 /**
  * Fault: one node caches responses in its own memory, by configuration or because Redis was unreachable when it started. The lab restarts
  * the node with that setting. The proof shows that a chat succeeds without the node writing a response to Redis.
  */
-export const nodeMemoryCache = defineFault({
+export const nodeMemoryCache = defineBuiltInFault({
   id: 'node-memory-cache',
   title: "a node's response cache is in its own memory",
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, backend: 'memory' } } }),
-  async prove({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => ({
+    ...config,
+    aisbf: { ...config.aisbf, response_cache: { ...config.aisbf.response_cache, backend: 'memory' } },
+  }),
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
     let responseSummary = 'nothing';
     let hasSucceeded = false;
@@ -25,9 +29,15 @@ export const nodeMemoryCache = defineFault({
     });
     const keys = responsesWritten(commands, node.spec.host);
     return {
-      inForce: hasSucceeded && keys.length === 0,
-      seen: `${target} returns ${responseSummary} and stores ${keys.length} responses in Redis`,
+      isActive: hasSucceeded && keys.length === 0,
+      observed: `${target} returns ${responseSummary} and stores ${keys.length} responses in Redis`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'cache',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -3,8 +3,10 @@ import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
 import type { SpecProvider } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { labGlobalToken } from './lab-access.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 /** The proof sends at most this many pairs of chats before it concludes that responses are not swapped. */
 const MAX_ATTEMPTS = 8;
@@ -20,7 +22,7 @@ function twoProviders(lab: Lab): readonly [SpecProvider, SpecProvider] {
 /** Sends a chat to a provider and returns the name in the response. Each fake provider names itself in its text. */
 async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
   const { text } = await send(`${node.url}/api/v1/chat/completions`, {
-    token: lab.internals.secrets.own,
+    token: labGlobalToken(lab),
     json: { model: `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
   return /hello from (\S+)/.exec(text)?.[1] ?? `nobody (${text.slice(0, 60)})`;
@@ -28,27 +30,33 @@ async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecPr
 
 /**
  * Fault: a node swaps the responses of concurrent requests, as if it kept the caller in a shared variable. The lab restarts a fake node
- * with a switch (`quirk`) for this. The proof calls 2 providers concurrently and expects each caller to get the other's response.
+ * with this bug switched on in its `quirks`. The proof calls 2 providers concurrently and expects each caller to get the other's response.
  */
-export const nodeMixesAnswers = defineFault({
+export const nodeMixesAnswers = defineBuiltInFault({
   id: 'node-mixes-answers',
   title: 'a node returns responses to the wrong client under concurrent requests',
-  released: false,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, quirks: [...setup.quirks, 'mixes-answers'] }),
-  async prove({ lab, place: target }) {
+  worksOnRealNodes: false,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => ({ ...config, quirks: [...config.quirks, 'mixes-answers'] }),
+  async proveActive({ lab, target }) {
     const [first, second] = twoProviders(lab);
-    let seen = '';
+    let observed = '';
     // Two chats may fail to overlap, which proves nothing, so the proof retries.
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const [firstResponder, secondResponder] = await Promise.all(
         [first, second].map((provider) => fetchResponderName(lab, lab.node(target), provider)),
       );
-      seen = `concurrent requests for ${first.id} and ${second.id} get responses of ${firstResponder} and ${secondResponder}`;
-      if (firstResponder === second.id && secondResponder === first.id) return { inForce: true, seen };
+      observed = `concurrent requests for ${first.id} and ${second.id} get responses of ${firstResponder} and ${secondResponder}`;
+      if (firstResponder === second.id && secondResponder === first.id) return { isActive: true, observed };
     }
-    return { inForce: false, seen };
+    return { isActive: false, observed };
   },
-  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,43 +1,50 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
+import { nodeUrls } from './lab-access.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
 
 /** This many bytes take more than 1 s on the throttled link, and a few milliseconds otherwise. */
 const PAYLOAD_BYTES = 30_000;
+/** The proof requires the throttled request to take at least this much longer than the direct one. */
+const MIN_EXTRA_MS = 500;
 
 /**
  * Fault: a node has very little bandwidth, as with a shaped link, a full VPN or a wrong duplex setting. The lab throttles the TCP proxies
- * (`wires`) through which clients and the balancer reach it. The proof times a large request there and on the node's own port.
+ * (`wires`) through which clients and the balancer reach it. The proof times a large request through the clients' proxy and on the node's
+ * own port.
  */
-export const nodeNarrowLink = defineFault({
+export const nodeNarrowLink = defineBuiltInFault({
   id: 'node-narrow-link',
   title: 'a node sends only a few thousand bytes a second',
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // The diagnosis needs a second node to compare the speed with.
-  targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  ranges: { bytesPerSecond: [5_000, 20_000] },
-  async started({ lab, place: target, drawn }) {
-    const { client, balancer } = lab.node(target).wires;
-    client.throttle(Math.round(drawn('bytesPerSecond')));
-    balancer.throttle(Math.round(drawn('bytesPerSecond')));
+  possibleTargets: allNodesIfAtLeast(2),
+  randomParameters: { bytesPerSecond: { min: 5_000, max: 20_000 } },
+  async injectAfterNodesStart({ lab, target, parameter }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    clientLink.throttle(Math.round(parameter('bytesPerSecond')));
+    balancerLink.throttle(Math.round(parameter('bytesPerSecond')));
   },
-  async undo({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    await Promise.all([client.revert(), balancer.revert()]);
+  async revert({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
   },
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
     const timeLargeRequest = async (base: string): Promise<number> => {
       const startMs = performance.now();
       await statusOfLargeRequest(lab, base, PAYLOAD_BYTES);
       return Math.round(performance.now() - startMs);
     };
-    const [proxiedMs, directMs] = [await timeLargeRequest(url), await timeLargeRequest(`http://${own.host}:${own.port}`)];
+    const proxiedMs = await timeLargeRequest(proxiedUrl);
+    const directMs = await timeLargeRequest(directUrl);
     return {
-      inForce: proxiedMs - directMs >= 500,
-      seen: `a request of ${PAYLOAD_BYTES} bytes takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
+      isActive: proxiedMs - directMs >= MIN_EXTRA_MS,
+      observed: `a request of ${PAYLOAD_BYTES} bytes takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
     };
   },
-  expect: (spec, target) => expectedWarning(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedWarning({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

@@ -1,33 +1,40 @@
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { directEndpoint, labGlobalToken } from './lab-access.js';
 
 /**
- * Fault: a production node's address was reassigned to a staging node. The lab points the node's incoming links (`wires`) at its staging
- * node. The proof shows that the address rejects production's token and accepts staging's.
+ * Fault: a production node's address was reassigned to a staging node. The lab points the node's incoming TCP links (`wires`) from clients
+ * and the balancer at the staging node. The proof shows that the address rejects production's token and accepts staging's.
  */
-export const nodeOfStaging = defineFault({
+export const nodeOfStaging = defineBuiltInFault({
   id: 'node-of-staging',
   title: "a node's address leads to a node of staging",
-  released: true,
-  at: 'node',
-  async started({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    for (const wire of [client, balancer]) wire.retarget(lab.staging.own);
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    for (const link of [clientLink, balancerLink]) link.retarget(directEndpoint(lab.staging));
   },
-  async undo({ lab, place: target }) {
-    const { own, wires } = lab.node(target);
-    for (const wire of [wires.client, wires.balancer]) wire.retarget(own);
+  async revert({ lab, target }) {
+    const { own: nodeEndpoint, wires } = lab.node(target);
+    for (const link of [wires.client, wires.balancer]) link.retarget(nodeEndpoint);
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const { url } = lab.node(target);
     const statusFor = async (token: string): Promise<number> => (await send(`${url}/api/rotations`, { token })).status;
-    const productionStatus = await statusFor(lab.internals.secrets.own);
+    const productionStatus = await statusFor(labGlobalToken(lab));
     const stagingStatus = await statusFor(lab.token(lab.spec.stagingIdentity.id));
     return {
-      inForce: productionStatus === 403 && stagingStatus === 200,
-      seen: `it returns ${productionStatus} to production's token and ${stagingStatus} to staging's`,
+      isActive: productionStatus === 403 && stagingStatus === 200,
+      observed: `it returns ${productionStatus} to production's token and ${stagingStatus} to staging's`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -2,16 +2,18 @@ import { randomBytes } from 'node:crypto';
 import { quoted } from '../files/seed-sql.js';
 import type { SecondMysql } from '../lab-parts.js';
 import type { Mariadb } from '../stores/mariadb.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { probeAsUser } from './observe/chat.js';
+import { requestWithUserToken } from './observe/chat.js';
 import { watchMysql } from './observe/mysql-log.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 const CATCH_UP_SECONDS = 20;
 
 /** Replicates the primary from its first statement on, and waits until the replica has caught up. */
 async function startReplication(replica: Mariadb, primary: Mariadb): Promise<void> {
-  const [account, password] = ['replica', randomBytes(16).toString('hex')];
+  const account = 'replica';
+  const password = randomBytes(16).toString('hex');
   await primary.script(
     `CREATE OR REPLACE USER ${account}@'%' IDENTIFIED BY ${quoted(password)}; GRANT REPLICATION SLAVE ON *.* TO ${account}@'%'`,
   );
@@ -19,8 +21,9 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
   const source = `MASTER_HOST=${quoted(host)}, MASTER_PORT=${port}, MASTER_USER=${quoted(account)}, MASTER_PASSWORD=${quoted(password)}`;
   await replica.script(`SET GLOBAL server_id = 2; CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos; START SLAVE`);
   const [binlog] = await primary.root('SELECT @@gtid_binlog_pos AS position');
-  const [waited] = await replica.root(`SELECT MASTER_GTID_WAIT(?, ${CATCH_UP_SECONDS}) AS ended`, [String(binlog?.['position'] ?? '')]);
-  if (Number(waited?.['ended']) === 0) return;
+  // MASTER_GTID_WAIT returns 0 once the replica has reached the primary's position.
+  const [waitResult] = await replica.root(`SELECT MASTER_GTID_WAIT(?, ${CATCH_UP_SECONDS}) AS ended`, [String(binlog?.['position'] ?? '')]);
+  if (Number(waitResult?.['ended']) === 0) return;
   const [status] = await replica.root('SHOW SLAVE STATUS');
   const reason = String(status?.['Last_Error'] || status?.['Last_IO_Error'] || `it did not catch up in ${CATCH_UP_SECONDS} s`);
   throw new Error(`Failed to replicate the lab's database: ${reason}. Please see the log of the replica.`);
@@ -30,44 +33,52 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
  * Fault: one node missed a failover and still uses a server that is now a lagging, read-only replica. The lab starts a real replica and
  * restarts the node on it. The proof finds the node in the replica's query log, and checks that replication runs with a delay.
  */
-export const nodeOnLaggingReplica = defineFault<SecondMysql>({
+export const nodeOnLaggingReplica = defineBuiltInFault<SecondMysql>({
   id: 'node-on-lagging-replica',
   title: 'a node uses a read-only replica that lags behind',
-  released: true,
-  engine: 'native',
-  at: 'node',
-  ranges: { lagSeconds: [8, 40] },
-  nodes: (_spec, target) => [target],
-  async starting({ lab, place: target }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'native',
+  targetKind: 'node',
+  randomParameters: { lagSeconds: { min: 8, max: 40 } },
+  nodesToRestart: onlyTargetNode,
+  async injectBeforeNodesStart({ lab, target }) {
     const replica = await lab.internals.secondMysql(lab.node(target), `replica-${target}`);
     await startReplication(replica.server, lab.mysql);
     return replica;
   },
-  setup(setup, _site, replica) {
-    if (replica === undefined) return setup;
-    return { ...setup, aisbf: { ...setup.aisbf, database: { ...setup.aisbf.database, mysql_port: replica.wire.port } } };
+  editNodeConfig(config, _context, replica) {
+    if (replica === undefined) return config;
+    // `wire` is the TCP proxy through which the node reaches the replica.
+    return { ...config, aisbf: { ...config.aisbf, database: { ...config.aisbf.database, mysql_port: replica.wire.port } } };
   },
-  // The replica becomes read-only only after the start, because a starting node creates its tables.
-  async started({ drawn }, replica) {
-    const delay = Math.round(drawn('lagSeconds'));
-    await replica?.server.script(`STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = ${delay}; START SLAVE; SET GLOBAL read_only = 1`);
+  // The replica becomes read-only only after the node has started, because a starting node creates its tables.
+  async injectAfterNodesStart({ parameter }, replica) {
+    const delaySeconds = Math.round(parameter('lagSeconds'));
+    await replica?.server.script(`STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = ${delaySeconds}; START SLAVE; SET GLOBAL read_only = 1`);
   },
-  async undo({ lab, place: target }, replica) {
+  async revert({ lab, target }, replica) {
     if (replica === undefined) return;
     await lab.node(target).stop();
     await replica.close();
   },
-  async prove({ lab, place: target }, replica) {
-    if (replica === undefined) return { inForce: false, seen: 'there is no replica' };
+  async proveActive({ lab, target }, replica) {
+    if (replica === undefined) return { isActive: false, observed: 'there is no replica' };
     const node = lab.node(target);
-    const statements = await watchMysql(replica.server, () => probeAsUser(lab, node));
+    const statements = await watchMysql(replica.server, () => requestWithUserToken(lab, node));
     const [status] = await replica.server.root('SHOW SLAVE STATUS');
-    const [delay, isReplicating] = [Number(status?.['SQL_Delay'] ?? 0), status?.['Slave_SQL_Running'] === 'Yes'];
+    const delaySeconds = Number(status?.['SQL_Delay'] ?? 0);
+    const isReplicating = status?.['Slave_SQL_Running'] === 'Yes';
     const isUsedByNode = statements.some(({ host }) => host === node.spec.host);
     return {
-      inForce: isUsedByNode && isReplicating && delay > 0,
-      seen: `the replica ${isUsedByNode ? 'logs' : 'logs no'} statements from ${target}, and ${isReplicating ? `lags ${delay} s behind` : 'does not replicate'}`,
+      isActive: isUsedByNode && isReplicating && delaySeconds > 0,
+      observed: `the replica ${isUsedByNode ? 'logs' : 'logs no'} statements from ${target}, and ${isReplicating ? `lags ${delaySeconds} s behind` : 'does not replicate'}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

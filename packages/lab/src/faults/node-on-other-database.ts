@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { quoted, schemaSeed } from '../files/seed-sql.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { mysqlAccountsUsedBy } from './observe/database.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 interface OtherSchema {
   readonly schema: string;
@@ -11,37 +12,49 @@ interface OtherSchema {
 }
 
 /**
- * Fault: one node uses another schema on the same MySQL server. The lab creates the schema with an account that sees only it, because a
- * node that sees 2 AISBF schemas falls back to SQLite. The proof finds only that account for the node in MySQL's query log.
+ * Fault: one node uses another schema on the same MySQL server. The lab creates the schema and an account that can see no other schema,
+ * because a node that sees 2 AISBF schemas falls back to SQLite. The proof shows in MySQL's query log that the node uses only that account.
  */
-export const nodeOnOtherDatabase = defineFault<OtherSchema>({
+export const nodeOnOtherDatabase = defineBuiltInFault<OtherSchema>({
   id: 'node-on-other-database',
   title: 'a node uses another database of the same server',
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  async starting({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  async injectBeforeNodesStart({ lab, target }) {
     const schema = `aisbf_other_${target.replaceAll(/[^a-z0-9]/g, '_')}`;
-    const other = { schema, account: schema, password: randomBytes(16).toString('hex') };
-    await lab.mysql.script(schemaSeed(lab.internals.tables, schema, other.account, other.password));
-    return other;
+    const otherSchema = { schema, account: schema, password: randomBytes(16).toString('hex') };
+    await lab.mysql.script(schemaSeed(lab.internals.tables, schema, otherSchema.account, otherSchema.password));
+    return otherSchema;
   },
-  setup(setup, _site, other) {
-    if (other === undefined) return setup;
-    const database = { ...setup.aisbf.database, mysql_user: other.account, mysql_password: other.password, mysql_database: other.schema };
-    return { ...setup, aisbf: { ...setup.aisbf, database } };
+  editNodeConfig(config, _context, otherSchema) {
+    if (otherSchema === undefined) return config;
+    const database = {
+      ...config.aisbf.database,
+      mysql_user: otherSchema.account,
+      mysql_password: otherSchema.password,
+      mysql_database: otherSchema.schema,
+    };
+    return { ...config, aisbf: { ...config.aisbf, database } };
   },
-  async undo({ lab, place: target }, other) {
-    if (other === undefined) return;
+  async revert({ lab, target }, otherSchema) {
+    if (otherSchema === undefined) return;
     await lab.node(target).stop();
-    await lab.mysql.script(`DROP DATABASE ${other.schema}; DROP USER ${quoted(other.account)}@'%'`);
+    await lab.mysql.script(`DROP DATABASE ${otherSchema.schema}; DROP USER ${quoted(otherSchema.account)}@'%'`);
   },
-  async prove({ lab, place: target }, other) {
+  async proveActive({ lab, target }, otherSchema) {
     const accounts = await mysqlAccountsUsedBy(lab, lab.node(target));
+    const usesOnlyOtherAccount = accounts.length === 1 && accounts[0] === otherSchema?.account;
     return {
-      inForce: other !== undefined && accounts.length === 1 && accounts[0] === other.account,
-      seen: `${target} connects to MySQL with ${accounts.length === 0 ? 'no account' : accounts.join(', ')}`,
+      isActive: usesOnlyOtherAccount,
+      observed: `${target} connects to MySQL with ${accounts.length === 0 ? 'no account' : accounts.join(', ')}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,7 +1,8 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { deleteRedisKeys } from './delete-redis-keys.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
+import { onlyTargetNode } from './select-nodes.js';
 import { withResponsePrefix } from './setup-edits.js';
 
 const OTHER_PREFIX = 'aisbf:blue:response:';
@@ -10,20 +11,26 @@ const OTHER_PREFIX = 'aisbf:blue:response:';
  * Fault: one node's response cache uses a different key prefix than the others. The lab restarts the node with that prefix. The proof
  * watches which Redis keys the node writes for a chat.
  */
-export const nodeOtherPrefix = defineFault({
+export const nodeOtherPrefix = defineBuiltInFault({
   id: 'node-other-prefix',
   title: "a node's response-cache prefix differs",
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => withResponsePrefix(setup, OTHER_PREFIX),
-  undo: ({ lab }) => deleteRedisKeys(lab, OTHER_PREFIX),
-  async prove({ lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => withResponsePrefix(config, OTHER_PREFIX),
+  revert: ({ lab }) => deleteRedisKeys(lab, OTHER_PREFIX),
+  async proveActive({ lab, target }) {
     const keys = await keysWrittenBy(lab, lab.node(target));
     return {
-      inForce: keys.length > 0 && keys.every((key) => key.startsWith(OTHER_PREFIX)),
-      seen: `${target} writes ${formatKeyList(keys)}`,
+      isActive: keys.length > 0 && keys.every((key) => key.startsWith(OTHER_PREFIX)),
+      observed: `${target} writes ${formatKeyList(keys)}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'cache',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

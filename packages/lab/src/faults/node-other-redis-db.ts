@@ -1,6 +1,7 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { sendUniqueChat } from './observe/chat.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 const OTHER_DB = 1;
 
@@ -8,25 +9,31 @@ const OTHER_DB = 1;
  * Fault: one node keeps its caches in another database number of the shared Redis, under the same keys. The lab restarts the node with
  * that setting. The proof sends a chat and finds its response in that database.
  */
-export const nodeOtherRedisDb = defineFault({
+export const nodeOtherRedisDb = defineBuiltInFault({
   id: 'node-other-redis-db',
   title: "a node's caches are in another database of the shared Redis",
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup(setup) {
-    const { cache, response_cache: response } = setup.aisbf;
-    const cacheSettings = { cache: { ...cache, redis_db: OTHER_DB }, response_cache: { ...response, redis_db: OTHER_DB } };
-    return { ...setup, aisbf: { ...setup.aisbf, ...cacheSettings } };
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig(config) {
+    const { cache, response_cache: responseCache } = config.aisbf;
+    const cacheSettings = { cache: { ...cache, redis_db: OTHER_DB }, response_cache: { ...responseCache, redis_db: OTHER_DB } };
+    return { ...config, aisbf: { ...config.aisbf, ...cacheSettings } };
   },
-  async undo({ lab }) {
+  async revert({ lab }) {
     await lab.redis.commandIn(OTHER_DB, 'FLUSHDB');
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     await sendUniqueChat(lab, lab.node(target));
     const found = await lab.redis.commandIn(OTHER_DB, 'KEYS', `${lab.spec.environments.production.responsePrefix}*`);
     const keyCount = Array.isArray(found) ? found.length : 0;
-    return { inForce: keyCount > 0, seen: `after a chat through ${target} database ${OTHER_DB} holds ${keyCount} responses` };
+    return { isActive: keyCount > 0, observed: `after a chat through ${target} database ${OTHER_DB} holds ${keyCount} responses` };
   },
-  expect: (spec, target) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'cache',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,43 +1,54 @@
 import type { Lab } from '../lab.js';
 import type { SpecProvider } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { countProviderCalls } from './lab-access.js';
 import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
+import { onlyTargetNode } from './select-nodes.js';
 
-/** Returns a provider of the same type as the default one, so that it speaks the same protocol. */
+/** Returns a second provider of the same type as the lab's default provider, so that it speaks the same protocol. */
 function findSubstituteProvider(lab: Lab): SpecProvider {
-  const usual = lab.spec.providers.find(({ id }) => id === defaultLabProvider(lab).id);
-  const other = lab.spec.providers.find(({ id, type }) => id !== usual?.id && type === usual?.type);
-  if (other === undefined)
+  const usualProvider = lab.spec.providers.find(({ id }) => id === defaultLabProvider(lab).id);
+  const otherProvider = lab.spec.providers.find(({ id, type }) => id !== usualProvider?.id && type === usualProvider?.type);
+  if (otherProvider === undefined)
     throw new Error('Failed to find another upstream: the lab has no second provider of that type. Please report this.');
-  return other;
+  return otherProvider;
 }
 
 /**
  * Fault: one node's providers.json points a provider at another endpoint. The lab restarts the node with a second provider's endpoint in
  * its place. The proof sends a chat and counts which of the two received it.
  */
-export const nodeOtherUpstream = defineFault({
+export const nodeOtherUpstream = defineBuiltInFault({
   id: 'node-other-upstream',
   title: 'a node calls another endpoint for a provider of the same id',
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup(setup, { lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig(config, { lab }) {
     const { id } = defaultLabProvider(lab);
-    const configured = setup.providers[id];
-    if (configured === undefined) return setup;
-    return { ...setup, providers: { ...setup.providers, [id]: { ...configured, endpoint: findSubstituteProvider(lab).endpoint } } };
+    const configured = config.providers[id];
+    if (configured === undefined) return config;
+    return { ...config, providers: { ...config.providers, [id]: { ...configured, endpoint: findSubstituteProvider(lab).endpoint } } };
   },
-  async prove({ lab, place: target }) {
-    const [usual, other] = [defaultLabProvider(lab).id, findSubstituteProvider(lab).id];
-    const callsBefore = [await lab.upstreams.count(usual), await lab.upstreams.count(other)] as const;
+  async proveActive({ lab, target }) {
+    const usualProvider = defaultLabProvider(lab).id;
+    const otherProvider = findSubstituteProvider(lab).id;
+    const usualCallsBefore = await countProviderCalls(lab, usualProvider);
+    const otherCallsBefore = await countProviderCalls(lab, otherProvider);
     const response = await sendUniqueChat(lab, lab.node(target));
-    const newCalls = [(await lab.upstreams.count(usual)) - callsBefore[0], (await lab.upstreams.count(other)) - callsBefore[1]] as const;
+    const usualCalls = (await countProviderCalls(lab, usualProvider)) - usualCallsBefore;
+    const otherCalls = (await countProviderCalls(lab, otherProvider)) - otherCallsBefore;
     return {
-      inForce: newCalls[0] === 0 && newCalls[1] === 1,
-      seen: `a chat over ${usual} gets ${summarizeReply(response)}; ${newCalls[0]} requests reached ${usual}, ${newCalls[1]} reached ${other}`,
+      isActive: usualCalls === 0 && otherCalls === 1,
+      observed: `a chat over ${usualProvider} gets ${summarizeReply(response)}; ${usualCalls} requests reached ${usualProvider}, ${otherCalls} reached ${otherProvider}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,25 +1,33 @@
 import { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { labGlobalToken } from './lab-access.js';
 import { differsFromSomeNode } from './observe/differs-from-some-node.js';
+import { onlyTargetNode } from './select-nodes.js';
 
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
 
 /** Fault: an upgrade skipped one node. The lab restarts it on the previous release. The proof compares `/version` of all nodes. */
-export const nodeOtherVersion = defineFault({
+export const nodeOtherVersion = defineBuiltInFault({
   id: 'node-other-version',
   title: 'a node runs another version',
-  released: true,
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, release: PREVIOUS_RELEASE }),
-  async prove({ lab, place: target }) {
-    const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: lab.internals.secrets.own })));
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config) => ({ ...config, release: PREVIOUS_RELEASE }),
+  async proveActive({ lab, target }) {
+    const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: labGlobalToken(lab) })));
     const versions = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
-    const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map(({ spec }) => spec.id);
-    return { inForce: differsFromSomeNode(target, outdatedNodes, lab), seen: `the nodes report the versions ${versions.join(', ')}` };
+    const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map((labNode) => labNode.spec.id);
+    return { isActive: differsFromSomeNode(target, outdatedNodes, lab), observed: `the nodes report the versions ${versions.join(', ')}` };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,8 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { LabNode } from '../lab-parts.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { readNodeFile } from './observe/files.js';
+import { allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
 
 /** Returns a short hash of the node's session secret, so that secrets can be compared without printing them. */
 async function secretDigest(node: LabNode): Promise<string> {
@@ -16,23 +17,31 @@ async function secretDigest(node: LabNode): Promise<string> {
  * Fault: one node generated its own session secret at its first start, as nodes do unless one is deployed. The lab restarts it with a
  * random secret. The proof shows that its secret differs while other nodes share theirs.
  */
-export const nodeOwnSessionSecret = defineFault<string>({
+export const nodeOwnSessionSecret = defineBuiltInFault<string>({
   id: 'node-own-session-secret',
   title: 'a node signs dashboard sessions with a secret of its own',
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // It takes 3 nodes to identify the one that differs.
-  targets: ({ nodes }) => (nodes.length < 3 ? [] : nodes.map(({ id }) => id)),
-  nodes: (_spec, target) => [target],
-  starting: async () => randomBytes(24).toString('hex'),
-  setup: (setup, _site, secret) => (secret === undefined ? setup : { ...setup, sessionSecret: secret }),
-  async prove({ lab, place: target }) {
+  possibleTargets: allNodesIfAtLeast(3),
+  nodesToRestart: onlyTargetNode,
+  injectBeforeNodesStart: async () => randomBytes(24).toString('hex'),
+  editNodeConfig: (config, _context, secret) => (secret === undefined ? config : { ...config, sessionSecret: secret }),
+  async proveActive({ lab, target }) {
     const targetDigest = await secretDigest(lab.node(target));
-    const otherDigests = await Promise.all(lab.nodes.filter(({ spec }) => spec.id !== target).map(secretDigest));
+    const otherNodes = lab.nodes.filter((node) => node.spec.id !== target);
+    const otherDigests = await Promise.all(otherNodes.map(secretDigest));
+    const doOthersShareSecret = new Set(otherDigests).size < otherDigests.length;
     return {
-      inForce: !otherDigests.includes(targetDigest) && new Set(otherDigests).size < otherDigests.length,
-      seen: `its session_secret.key has the digest ${targetDigest}, the others' have ${[...new Set(otherDigests)].join(', ')}`,
+      isActive: !otherDigests.includes(targetDigest) && doOthersShareSecret,
+      observed: `its session_secret.key has the digest ${targetDigest}, the others' have ${[...new Set(otherDigests)].join(', ')}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'auth',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,29 +1,34 @@
-import { defineFault } from './define-fault.js';
-import { addNodeProxy, removeNodeProxy } from './edges.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
+import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
+import { nodeUrls } from './lab-access.js';
 import { measureRootLatencyMs } from './observe/reply.js';
+import { allNodesIfAtLeast } from './select-nodes.js';
 
 /**
  * Fault: one node is slower than the others, but within the latency limits of the routes. A proxy in front of it delays every request. The
- * proof times `GET /` through the proxy and on the node's own port; half of the delay suffices, to allow for noise.
+ * proof times `GET /` through the proxy and on the node's own port. To allow for noise, it requires a difference of only half the delay.
  */
-export const nodeRespondsLate = defineFault({
+export const nodeRespondsLate = defineBuiltInFault({
   id: 'node-responds-late',
   title: 'a node responds much later than the others, within all limits',
-  released: true,
-  at: 'node',
-  ranges: { ms: [230, 920] },
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  // `ms` is the delay of each request.
+  randomParameters: { ms: { min: 230, max: 920 } },
   // The diagnosis needs a second node to compare the latency with.
-  targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
-  standing: ({ lab, place: target, drawn }) => addNodeProxy(lab, target, { kind: 'delay', ms: Math.round(drawn('ms')) }),
-  undo: ({ lab, place: target }, edge) => removeNodeProxy(lab, target, edge),
-  async prove({ lab, place: target, drawn }) {
-    const { own, url } = lab.node(target);
-    const [proxiedMs, directMs] = [await measureRootLatencyMs(url), await measureRootLatencyMs(`http://${own.host}:${own.port}`)];
+  possibleTargets: allNodesIfAtLeast(2),
+  injectAndReturnState: ({ lab, target, parameter }) => addNodeProxy(lab, target, { kind: 'delay', ms: Math.round(parameter('ms')) }),
+  revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
+  async proveActive({ lab, target, parameter }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const proxiedMs = await measureRootLatencyMs(proxiedUrl);
+    const directMs = await measureRootLatencyMs(directUrl);
     return {
-      inForce: proxiedMs - directMs >= 0.5 * drawn('ms'),
-      seen: `GET / takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
+      isActive: proxiedMs - directMs >= 0.5 * parameter('ms'),
+      observed: `GET / takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
     };
   },
-  expect: (spec, target) => expectedWarning(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedWarning({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

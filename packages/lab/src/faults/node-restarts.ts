@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabNode } from '../lab-parts.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
 
@@ -13,54 +13,63 @@ interface RestartLoop {
   ended?: Promise<void>;
 }
 
-async function runRestartLoop({ wires: { client, balancer } }: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
+/** Alternately closes and opens the TCP proxies (`wires`) through which clients and the balancer reach the node, until `signal` aborts. */
+async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
+  const { client: clientLink, balancer: balancerLink } = node.wires;
   const wait = (ms: number): Promise<unknown> => pause(ms, undefined, { signal, ref: false }).catch(() => undefined);
   while (!signal.aborted) {
     await wait(upMs);
     if (signal.aborted) return;
-    await Promise.all([client.refuse(), balancer.refuse()]);
+    await Promise.all([clientLink.refuse(), balancerLink.refuse()]);
     await wait(downMs);
-    await Promise.all([client.revert(), balancer.revert()]);
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
   }
 }
 
 /**
- * Fault: a node is in a restart loop. The lab simulates it by closing the TCP proxies (`wires`) through which clients and the balancer
- * reach the node; the process keeps running. The proof polls the clients' port for up to 2 cycles and expects it to change between open
- * and closed.
+ * Fault: a node is in a restart loop. The lab simulates it by closing the node's TCP proxies; the process keeps running. The proof polls
+ * the clients' port for up to 2 cycles and expects it to change between open and closed.
  */
-export const nodeRestarts = defineFault<RestartLoop>({
+export const nodeRestarts = defineBuiltInFault<RestartLoop>({
   id: 'node-restarts',
   title: 'a node restarts repeatedly',
-  released: true,
-  at: 'node',
-  // Both ranges are in seconds.
-  ranges: { up: [2, 8], down: [1, 4] },
-  starting: async () => ({ stop: new AbortController() }),
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  // The seconds for which the node is up, and then down, in each cycle.
+  randomParameters: { up: { min: 2, max: 8 }, down: { min: 1, max: 4 } },
+  injectBeforeNodesStart: async () => ({ stop: new AbortController() }),
   // The loop must not start earlier, because the lab's start-up waits for every node.
-  async started({ lab, place: target, drawn }, state) {
-    if (state !== undefined) state.ended = runRestartLoop(lab.node(target), drawn('up') * 1000, drawn('down') * 1000, state.stop.signal);
+  async injectAfterNodesStart({ lab, target, parameter }, loop) {
+    if (loop !== undefined)
+      loop.ended = runRestartLoop(lab.node(target), parameter('up') * 1000, parameter('down') * 1000, loop.stop.signal);
   },
-  async undo(_, state) {
-    state?.stop.abort();
-    await state?.ended;
+  async revert(_context, loop) {
+    loop?.stop.abort();
+    await loop?.ended;
   },
-  async prove({ lab, place: target, drawn }) {
-    const { own, wires } = lab.node(target);
-    const deadline = Date.now() + 2000 * (drawn('up') + drawn('down'));
-    const states: boolean[] = [];
-    const hasSeenFullCycle = (): boolean =>
-      states.length > 1 && states.includes(true) && states.includes(false) && states.at(-1) === states[0];
+  async proveActive({ lab, target, parameter }) {
+    const { own: nodeEndpoint, wires } = lab.node(target);
+    const cycleMs = 1000 * (parameter('up') + parameter('down'));
+    const deadline = Date.now() + 2 * cycleMs;
+    // Whether the port was open, with one entry for each change. A full cycle has 3 entries, e.g. open, closed, open.
+    const portHistory: boolean[] = [];
+    const hasSeenFullCycle = (): boolean => portHistory.length >= 3;
     while (Date.now() < deadline && !hasSeenFullCycle()) {
       const isOpen = await listens({ host: '127.0.0.1', port: wires.client.port });
-      if (states.at(-1) !== isOpen) states.push(isOpen);
+      if (portHistory.at(-1) !== isOpen) portHistory.push(isOpen);
       await pause(POLL_INTERVAL_MS);
     }
-    const isRunning = await listens(own);
+    const isRunning = await listens(nodeEndpoint);
     return {
-      inForce: isRunning && states.length > 1,
-      seen: `the clients' port is ${states.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,
+      isActive: isRunning && portHistory.length > 1,
+      observed: `the clients' port is ${portHistory.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,29 +1,40 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect, symptoms } from './expect.js';
 import { keysWrittenBy } from './observe/response-keys.js';
+import { allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
 
 /**
  * Fault: one node's cached responses expire much sooner than the others'. The lab restarts it with a shorter TTL. The proof reads the TTL
  * of a new entry from Redis.
  */
-export const nodeShortTtl = defineFault({
+export const nodeShortTtl = defineBuiltInFault({
   id: 'node-short-ttl',
   title: "a node's cached responses expire too soon",
-  released: true,
-  at: 'node',
+  worksOnRealNodes: true,
+  targetKind: 'node',
   // The TTL is in seconds. The other nodes use 600.
-  ranges: { ttl: [30, 300] },
+  randomParameters: { ttl: { min: 30, max: 300 } },
   // It takes 3 nodes to identify the one that differs.
-  targets: (spec) => (spec.nodes.length < 3 ? [] : spec.nodes.map(({ id }) => id)),
-  nodes: (_spec, target) => [target],
-  setup: (setup, { drawn }) => ({
-    ...setup,
-    aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, ttl: Math.round(drawn('ttl')) } },
+  possibleTargets: allNodesIfAtLeast(3),
+  nodesToRestart: onlyTargetNode,
+  editNodeConfig: (config, { parameter }) => ({
+    ...config,
+    aisbf: { ...config.aisbf, response_cache: { ...config.aisbf.response_cache, ttl: Math.round(parameter('ttl')) } },
   }),
-  async prove({ lab, place: target, drawn }) {
+  async proveActive({ lab, target, parameter }) {
+    // This sends a chat and returns the cache keys that the node writes for it.
     const [key = ''] = await keysWrittenBy(lab, lab.node(target));
-    const seconds = Number(await lab.redis.command('TTL', key));
-    return { inForce: seconds > 0 && seconds <= Math.round(drawn('ttl')), seen: `a new entry of ${target} lives ${seconds} s` };
+    const ttlSeconds = Number(await lab.redis.command('TTL', key));
+    return {
+      isActive: ttlSeconds > 0 && ttlSeconds <= Math.round(parameter('ttl')),
+      observed: `a new entry of ${target} lives ${ttlSeconds} s`,
+    };
   },
-  expect: (spec, target) => expectedWarning(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedWarning({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'cache',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,9 +1,10 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
+import { nodeUrls } from './lab-access.js';
 import { replyWithin } from './observe/reply.js';
 import { delayAboveLatencyLimitMs } from './slowness.js';
 
-/** The proof requires this difference between the two ports. Comparing them cancels out a busy machine. */
+/** A request through the delaying proxy must take this much longer than a direct one. Comparing the two cancels out a busy machine. */
 const MIN_EXTRA_LATENCY_MS = 1500;
 const TIMEOUT_MS = 30_000;
 
@@ -15,32 +16,34 @@ async function timeRootRequest(url: string): Promise<number | undefined> {
 }
 
 /**
- * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies (`wires`) through which clients and
- * the balancer reach it. The proof times `GET /` there and on the node's own port.
+ * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies (`wires`) through which clients and the
+ * balancer reach it. The proof times `GET /` through the clients' proxy and on the node's own port.
  */
-export const nodeSlow = defineFault({
+export const nodeSlow = defineBuiltInFault({
   id: 'node-slow',
   title: 'a node exceeds the latency limits of the routes',
-  released: true,
-  at: 'node',
-  waits: true,
-  async started({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    client.delay(delayAboveLatencyLimitMs(lab.spec));
-    balancer.delay(delayAboveLatencyLimitMs(lab.spec));
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  slowToDiagnose: true,
+  async injectAfterNodesStart({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    clientLink.delay(delayAboveLatencyLimitMs(lab.spec));
+    balancerLink.delay(delayAboveLatencyLimitMs(lab.spec));
   },
-  async undo({ lab, place: target }) {
-    const { client, balancer } = lab.node(target).wires;
-    await Promise.all([client.revert(), balancer.revert()]);
+  async revert({ lab, target }) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
   },
-  async prove({ lab, place: target }) {
-    const { own, url } = lab.node(target);
-    const [directMs, proxiedMs] = [await timeRootRequest(`http://${own.host}:${own.port}`), await timeRootRequest(url)];
+  async proveActive({ lab, target }) {
+    const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));
+    const directMs = await timeRootRequest(directUrl);
+    const proxiedMs = await timeRootRequest(proxiedUrl);
     const formatMs = (ms: number | undefined): string => (ms === undefined ? 'no response' : `${ms} ms`);
     return {
-      inForce: directMs !== undefined && proxiedMs !== undefined && proxiedMs - directMs >= MIN_EXTRA_LATENCY_MS,
-      seen: `GET / takes ${formatMs(directMs)} on its own port and ${formatMs(proxiedMs)} on the clients' port`,
+      isActive: directMs !== undefined && proxiedMs !== undefined && proxiedMs - directMs >= MIN_EXTRA_LATENCY_MS,
+      observed: `GET / takes ${formatMs(directMs)} on its own port and ${formatMs(proxiedMs)} on the clients' port`,
     };
   },
-  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

@@ -3,8 +3,9 @@ import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { allNodes } from './select-nodes.js';
 
 /** A row of `user_providers`, saved so that it can be inserted again. */
 interface ProviderRow {
@@ -14,11 +15,13 @@ interface ProviderRow {
   readonly config: string;
 }
 
-/** Returns the first user who owns a provider (`own`) that a route calls. */
+/** Returns the first user whose private provider (`own`) is called by one of the lab's routes, together with that provider's id. */
 function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly user: SpecIdentity; readonly provider: string } | undefined {
   for (const user of identities) {
-    const routed = routes.some((route) => route.identities.includes(user.id) && route.model === `user-provider:${user.own?.id}`);
-    if (user.own !== undefined && routed) return { user, provider: user.own.id };
+    const provider = user.own?.id;
+    if (provider === undefined) continue;
+    const isCalledByRoute = routes.some((route) => route.identities.includes(user.id) && route.model === `user-provider:${provider}`);
+    if (isCalledByRoute) return { user, provider };
   }
   return undefined;
 }
@@ -46,24 +49,24 @@ async function primeUserCache(lab: Lab, node: LabNode, { user, provider }: Provi
 }
 
 /**
- * Fault: a node cached a user's configuration before the user's provider was saved. The lab deletes the provider's row, restarts all
- * nodes, lets only the target serve the user, and inserts the row again. The proof shows that MySQL has the provider and the node does not
+ * Fault: a node cached a user's configuration before the user's provider was saved. The lab deletes the provider's row, restarts all nodes,
+ * lets only the target node serve the user, and inserts the row again. The proof shows that MySQL has the provider and the node does not
  * list it.
  */
-export const nodeStaleUserConfig = defineFault<ProviderRow>({
+export const nodeStaleUserConfig = defineBuiltInFault<ProviderRow>({
   id: 'node-stale-user-config',
   title: "a node keeps a user's old configuration after a change in MySQL",
-  released: true,
-  at: 'node',
-  isPossible: (spec) => findRoutedUserProvider(spec) !== undefined,
-  nodes: (spec) => spec.nodes.map(({ id }) => id),
-  async starting({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  isPossible: (labSpec) => findRoutedUserProvider(labSpec) !== undefined,
+  nodesToRestart: allNodes,
+  async injectBeforeNodesStart({ lab }) {
     const row = await readProviderRow(lab);
     if (row === undefined) throw new Error("Failed to find the row of a user's provider in MySQL. Please report this.");
     await lab.mysql.root(`DELETE FROM ${schemaOf(lab)}.user_providers WHERE user_id = ? AND provider_id = ?`, [row.userId, row.provider]);
     return row;
   },
-  async started({ lab, place: target }, row) {
+  async injectAfterNodesStart({ lab, target }, row) {
     if (row === undefined) return;
     await primeUserCache(lab, lab.node(target), row);
     await lab.mysql.root(`INSERT INTO ${schemaOf(lab)}.user_providers (user_id, provider_id, config) VALUES (?, ?, ?)`, [
@@ -72,18 +75,25 @@ export const nodeStaleUserConfig = defineFault<ProviderRow>({
       row.config,
     ]);
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
     const found = findRoutedUserProvider(lab.spec);
-    if (found === undefined) return { inForce: false, seen: 'no route leads to a provider of a user' };
+    if (found === undefined) return { isActive: false, observed: 'no route leads to a provider of a user' };
     const { user, provider } = found;
     const isInDatabase = (await readProviderRow(lab)) !== undefined;
     const response = await send(`${node.url}/api/u/${user.username}/providers`, { token: lab.token(user.id) });
     const isListed = response.text.includes(`"${provider}"`);
+    const isMissingOnNode = response.status === 200 && !isListed;
     return {
-      inForce: isInDatabase && response.status === 200 && !isListed,
-      seen: `MySQL ${isInDatabase ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${isListed ? 'has' : 'does not have'} it`,
+      isActive: isInDatabase && isMissingOnNode,
+      observed: `MySQL ${isInDatabase ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${isListed ? 'has' : 'does not have'} it`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

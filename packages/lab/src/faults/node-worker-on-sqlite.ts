@@ -1,37 +1,39 @@
 import type { NodeWorker } from '../lab-parts.js';
 import { send } from '../send.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { directEndpoint } from './lab-access.js';
 
 /** The proof opens this many connections, so the second worker gets at least 3 of them. */
 const PROOF_CONNECTIONS = 24;
 
 /**
- * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker and diverts every n-th connection to it
- * (`every`). That worker knows no users, so the proof expects a user's token to be rejected on some connections but not on all.
+ * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker and makes the node's incoming TCP links
+ * (`wires`) divert every n-th connection to it, where n is the parameter `every`. That worker knows no users, so the proof expects a user's
+ * token to be rejected on some connections but not on all.
  */
-export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
+export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
   id: 'node-worker-on-sqlite',
   title: "one of a node's workers serves from a local file",
-  released: true,
-  engine: 'native',
-  at: 'node',
-  ranges: { every: [2, 8] },
-  async started({ lab, place: target, drawn }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'native',
+  targetKind: 'node',
+  randomParameters: { every: { min: 2, max: 8 } },
+  async injectAfterNodesStart({ lab, target, parameter }) {
     const node = lab.node(target);
-    const worker = await node.startWorker?.((setup) => {
-      const database = { ...setup.aisbf.database, type: 'sqlite', sqlite_path: `${node.home}-worker/.aisbf/aisbf.db` } as const;
-      return { ...setup, aisbf: { ...setup.aisbf, database } };
+    const worker = await node.startWorker?.((config) => {
+      const database = { ...config.aisbf.database, type: 'sqlite', sqlite_path: `${node.home}-worker/.aisbf/aisbf.db` } as const;
+      return { ...config, aisbf: { ...config.aisbf, database } };
     });
     if (worker === undefined) throw new Error('Failed to start a second worker: this engine has none. Please use the native engine.');
-    for (const wire of [node.wires.client, node.wires.balancer]) wire.divert(worker.own, Math.round(drawn('every')));
+    for (const link of [node.wires.client, node.wires.balancer]) link.divert(directEndpoint(worker), Math.round(parameter('every')));
   },
-  async undo({ lab, place: target }, worker) {
-    const { client, balancer } = lab.node(target).wires;
-    await Promise.all([client.revert(), balancer.revert()]);
+  async revert({ lab, target }, worker) {
+    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
+    await Promise.all([clientLink.revert(), balancerLink.revert()]);
     await worker?.stop();
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
     const user = lab.spec.identities.find(({ kind }) => kind === 'user');
     const token = lab.token(user?.id ?? '');
@@ -40,9 +42,15 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
       statuses.push((await send(`${node.url}/api/u/${user?.username}/models`, { token })).status);
     const rejected = statuses.filter((status) => status === 403).length;
     return {
-      inForce: rejected > 0 && rejected < PROOF_CONNECTIONS,
-      seen: `the token of ${user?.username} is rejected on ${rejected} of ${PROOF_CONNECTIONS} new connections`,
+      isActive: rejected > 0 && rejected < PROOF_CONNECTIONS,
+      observed: `the token of ${user?.username} is rejected on ${rejected} of ${PROOF_CONNECTIONS} new connections`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.changeNotVisible,
+      faultyLayer: 'database',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,6 +1,6 @@
 import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
 
@@ -14,26 +14,29 @@ async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<
  * Fault: the nodes' MySQL account has a connection limit, and another client of that account uses it up. The lab sets the limit and holds
  * that many sessions. The proof shows that one more login is refused.
  */
-export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
+export const nodesAccountConnectionLimit = defineBuiltInFault<HeldSessions>({
   id: 'nodes-account-connection-limit',
   title: "the nodes' account has reached its own connection limit",
-  released: true,
-  at: 'none',
-  ranges: { connections: [2, 20] },
-  starting: async ({ lab }) => createHeldSessions(lab),
-  async started({ lab, drawn }, sessions) {
-    const connections = Math.round(drawn('connections'));
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  randomParameters: { connections: { min: 2, max: 20 } },
+  injectBeforeNodesStart: async ({ lab }) => createHeldSessions(lab),
+  async injectAfterNodesStart({ lab, parameter }, sessions) {
+    const connections = Math.round(parameter('connections'));
     // The limit comes first, because MySQL counts only connections that are opened after it is set.
     await limitAccount(lab, connections);
     for (let opened = 0; opened < connections; opened++) await sessions?.open('production');
   },
-  async undo({ lab }, sessions) {
+  async revert({ lab }, sessions) {
     await limitAccount(lab, 0);
     await sessions?.end();
   },
-  async prove({ lab }) {
+  async proveActive({ lab }) {
     const refusal = await tryNodeLogin(lab, 'production');
-    return { inForce: refusal?.includes('max_user_connections') === true, seen: `one more login of the nodes: ${refusal ?? 'accepted'}` };
+    return {
+      isActive: refusal?.includes('max_user_connections') === true,
+      observed: `one more login of the nodes: ${refusal ?? 'accepted'}`,
+    };
   },
-  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.store('mysql')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.store('mysql')] }),
 });

@@ -1,6 +1,6 @@
 import { quoted } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { tryNodeLogin } from './mysql-sessions.js';
 
@@ -8,25 +8,27 @@ import { tryNodeLogin } from './mysql-sessions.js';
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
   const { account } = spec.environments.production;
   await mysql.script(`ALTER USER ${quoted(account)}@'%' IDENTIFIED BY ${quoted(password)}`);
-  for (const { id } of await mysql.root('SELECT id FROM information_schema.processlist WHERE user = ?', [account]))
-    await mysql.script(`KILL ${id}`).catch(() => undefined);
+  const sessions = await mysql.root('SELECT id FROM information_schema.processlist WHERE user = ?', [account]);
+  // KILL fails if the session has already ended.
+  for (const { id } of sessions) await mysql.script(`KILL ${id}`).catch(() => undefined);
 }
 
 /**
  * Fault: the password of the nodes' account was changed in MySQL but not in their configuration. The proof shows that a login with the
  * configured password gets "Access denied".
  */
-export const nodesAccountRejected = defineFault({
+export const nodesAccountRejected = defineBuiltInFault({
   id: 'nodes-account-rejected',
   title: "MySQL rejects the nodes' account since its password was changed",
-  released: true,
-  at: 'none',
-  started: ({ lab }) => changePassword(lab, 'changed by somebody'),
-  undo: ({ lab }) => changePassword(lab, lab.internals.secrets.nodes.production),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  injectAfterNodesStart: ({ lab }) => changePassword(lab, 'changed by somebody'),
+  revert: ({ lab }) => changePassword(lab, lab.internals.secrets.nodes.production),
+  async proveActive({ lab }) {
     const refusal = await tryNodeLogin(lab, 'production');
     const isRejected = refusal?.startsWith('Access denied') === true;
-    return { inForce: isRejected, seen: `a login with the password of the nodes' files: ${refusal ?? 'accepted'}` };
+    return { isActive: isRejected, observed: `a login with the password of the nodes' files: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expectedFinding(null, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
+  expectedDiagnosis: () =>
+    expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.setting('database.mysql_user')] }),
 });

@@ -9,7 +9,7 @@ import { withoutFallbackFor } from './setup-edits.js';
 export const providerDown = defineRefusingProviderFault({
   id: 'provider-down',
   title: 'a provider refuses connections, and routes depend on it alone',
-  setup: (setup, { place: target }) => withoutFallbackFor(setup, target),
+  editNodeConfig: (config, { target }) => withoutFallbackFor(config, target),
   expectedNodesWithFallback: () => 0,
-  expect: (provider) => expectedFinding(null, 'provider', 'route-policy', provider),
+  expectedDiagnosis: (provider) => expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [provider] }),
 });

@@ -14,5 +14,5 @@ export const providerGarbles = defineProviderFault({
   id: 'provider-garbles',
   title: 'a provider returns malformed JSON',
   behaviour: { kind: 'broken-json' },
-  shows: (reply) => reply?.status === 200 && !isJson(reply.text),
+  replyShowsFault: (reply) => reply?.status === 200 && !isJson(reply.text),
 });

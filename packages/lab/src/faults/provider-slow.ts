@@ -1,12 +1,12 @@
 import { defineProviderFault } from './provider-fault.js';
 import { delayAboveLatencyLimitMs } from './slowness.js';
 
-/** Fault: a provider responds later than the routes allow. The proof calls it directly and expects no response within `patienceMs`. */
+/** Fault: a provider responds later than the routes allow. The proof calls it directly and expects that request to time out. */
 export const providerSlow = defineProviderFault({
   id: 'provider-slow',
   title: 'a provider exceeds the latency limits of the routes',
-  behaviour: (spec) => ({ kind: 'slow', ms: delayAboveLatencyLimitMs(spec) }),
-  patienceMs: 2000,
-  waits: true,
-  shows: (reply) => reply === undefined,
+  behaviour: (labSpec) => ({ kind: 'slow', ms: delayAboveLatencyLimitMs(labSpec) }),
+  proofTimeoutMs: 2000,
+  slowToDiagnose: true,
+  replyShowsFault: (reply) => reply === undefined,
 });

@@ -1,20 +1,24 @@
-/** The inclusive minimum and maximum of a fault's parameter. The maximum is at least 4 times the minimum. */
-export type Range = readonly [number, number];
+// A fault can have numeric parameters, such as a delay or a size limit. Each has a range, from which a value is drawn for each injection.
 
+/** The inclusive minimum and maximum of a fault's parameter. The maximum is at least 4 times the minimum. */
+export type Range = readonly [min: number, max: number];
+
+/** The ranges of a fault, by parameter name. */
 export type Ranges = Readonly<Record<string, Range>>;
 
-/** The value that was chosen from each range, by the range's name. */
+/** The value that was drawn from each range, by parameter name. */
 export type Drawn = Readonly<Record<string, number>>;
 
 /**
- * Chooses a value from each range, uniformly on a logarithmic scale, so half of the values lie below the geometric mean.
+ * Draws a value from each range, uniformly on a logarithmic scale, so half of the values lie below the geometric mean.
  * @param random returns numbers in [0, 1). Without it, each value is the geometric mean of its range.
  */
 export function drawFromRanges(ranges: Ranges, random: () => number = () => 0.5): Drawn {
-  return Object.fromEntries(Object.entries(ranges).map(([name, [from, to]]) => [name, from * (to / from) ** random()]));
+  const drawValue = ([min, max]: Range): number => min * (max / min) ** random();
+  return Object.fromEntries(Object.entries(ranges).map(([name, range]) => [name, drawValue(range)]));
 }
 
-/** Returns the value that was chosen from the range with that name. */
+/** Returns the value that was drawn from the range with that name. */
 export function drawnValue(drawn: Drawn, name: string): number {
   const value = drawn[name];
   if (value === undefined) throw new Error(`Failed to inject a fault: it has no range '${name}'. Please add it to its ranges.`);

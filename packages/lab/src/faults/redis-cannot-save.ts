@@ -2,7 +2,7 @@ import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { proveRedisRefusesWrites } from './redis-refuses.js';
 
@@ -14,7 +14,8 @@ async function save(lab: Lab): Promise<void> {
   await lab.redis.command('BGSAVE');
   for (let tries = 0; tries < MAX_POLLS; tries++) {
     await sleep(POLL_INTERVAL_MS);
-    if (/^rdb_bgsave_in_progress:0/m.test(String(await lab.redis.command('INFO', 'persistence')))) return;
+    const info = String(await lab.redis.command('INFO', 'persistence'));
+    if (/^rdb_bgsave_in_progress:0/m.test(info)) return;
   }
 }
 
@@ -28,24 +29,25 @@ async function dumpFile(lab: Lab): Promise<string> {
 }
 
 /**
- * Fault: Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, creates a folder under the
- * file's name, and triggers a save. The proof shows that a chat causes MISCONF errors in Redis.
+ * Fault: Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, blocks the file's path with
+ * a folder, and triggers a save. The proof shows that a chat causes MISCONF errors in Redis.
  */
-export const redisCannotSave = defineFault({
+export const redisCannotSave = defineBuiltInFault({
   id: 'redis-cannot-save',
   title: 'the shared Redis cannot save to disk and refuses writes',
-  released: true,
-  engine: 'native',
-  at: 'none',
-  async started({ lab }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'native',
+  targetKind: 'none',
+  async injectAfterNodesStart({ lab }) {
+    // Redis refuses writes after a failed save only if it has a save rule. This rule (1,000,000 changes in 1 hour) never triggers.
     await lab.redis.command('CONFIG', 'SET', 'save', '3600 1000000');
     await mkdir(await dumpFile(lab));
     await save(lab);
   },
-  async undo({ lab }) {
+  async revert({ lab }) {
     await lab.redis.command('CONFIG', 'SET', 'save', '');
     await rmdir(await dumpFile(lab));
   },
-  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'MISCONF'),
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  proveActive: ({ lab }) => proveRedisRefusesWrites(lab, 'MISCONF'),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

@@ -1,4 +1,4 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
 
@@ -6,21 +6,21 @@ import { listens } from './observe/tcp.js';
  * Fault: the shared Redis stops while the nodes run, and loses its data. The proof shows that its port is closed and that every node is
  * still running.
  */
-export const redisDown = defineFault({
+export const redisDown = defineBuiltInFault({
   id: 'redis-down',
   title: 'the shared Redis is down',
-  released: true,
-  at: 'none',
-  waits: true,
-  started: ({ lab }) => lab.redis.stop(),
-  undo: ({ lab }) => lab.redis.start(),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  slowToDiagnose: true,
+  injectAfterNodesStart: ({ lab }) => lab.redis.stop(),
+  revert: ({ lab }) => lab.redis.start(),
+  async proveActive({ lab }) {
     const isOpen = await listens(lab.redis.endpoint);
     const runningNodes = lab.nodes.filter((node) => node.running()).length;
     return {
-      inForce: !isOpen && runningNodes === lab.nodes.length,
-      seen: `its port is ${isOpen ? 'open' : 'closed'}; ${runningNodes} nodes run`,
+      isActive: !isOpen && runningNodes === lab.nodes.length,
+      observed: `its port is ${isOpen ? 'open' : 'closed'}; ${runningNodes} nodes run`,
     };
   },
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

@@ -1,4 +1,4 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { sendsAnyData } from './observe/sends-any-data.js';
 import { listens } from './observe/tcp.js';
@@ -9,21 +9,21 @@ const TIMEOUT_MS = 1000;
  * Fault: the shared Redis hangs. The lab freezes its process. The proof shows that the port still accepts connections but PING gets no
  * response.
  */
-export const redisHangs = defineFault({
+export const redisHangs = defineBuiltInFault({
   id: 'redis-hangs',
   title: 'the shared Redis accepts connections and never responds',
-  released: true,
-  waits: true,
-  at: 'none',
-  started: async ({ lab }) => lab.redis.freeze(),
-  undo: async ({ lab }) => lab.redis.thaw(),
-  async prove({ lab }) {
+  worksOnRealNodes: true,
+  slowToDiagnose: true,
+  targetKind: 'none',
+  injectAfterNodesStart: async ({ lab }) => lab.redis.freeze(),
+  revert: async ({ lab }) => lab.redis.thaw(),
+  async proveActive({ lab }) {
     const isOpen = await listens(lab.redis.endpoint);
     const responds = await sendsAnyData(lab.redis.endpoint, TIMEOUT_MS, 'PING\r\n');
     return {
-      inForce: isOpen && !responds,
-      seen: `its port is ${isOpen ? 'open' : 'closed'}, and PING gets ${responds ? 'a response' : 'nothing'}`,
+      isActive: isOpen && !responds,
+      observed: `its port is ${isOpen ? 'open' : 'closed'}, and PING gets ${responds ? 'a response' : 'nothing'}`,
     };
   },
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

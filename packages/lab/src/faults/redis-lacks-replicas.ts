@@ -1,4 +1,4 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { proveRedisRefusesWrites } from './redis-refuses.js';
 
@@ -6,14 +6,18 @@ import { proveRedisRefusesWrites } from './redis-refuses.js';
  * Fault: the shared Redis accepts writes only while it has replicas, and has lost them. The lab, whose Redis has none, sets
  * `min-replicas-to-write`. The proof shows that a chat causes NOREPLICAS errors in Redis.
  */
-export const redisLacksReplicas = defineFault({
+export const redisLacksReplicas = defineBuiltInFault({
   id: 'redis-lacks-replicas',
   title: 'the shared Redis has too few replicas and refuses writes',
-  like: 'redis-read-only',
-  released: true,
-  at: 'none',
-  started: ({ lab }) => lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '1').then(() => undefined),
-  undo: ({ lab }) => lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '0').then(() => undefined),
-  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'NOREPLICAS'),
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  similarToFault: 'redis-read-only',
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  async injectAfterNodesStart({ lab }) {
+    await lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '1');
+  },
+  async revert({ lab }) {
+    await lab.redis.command('CONFIG', 'SET', 'min-replicas-to-write', '0');
+  },
+  proveActive: ({ lab }) => proveRedisRefusesWrites(lab, 'NOREPLICAS'),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

@@ -1,4 +1,4 @@
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { proveRedisRefusesWrites } from './redis-refuses.js';
 
@@ -6,13 +6,17 @@ import { proveRedisRefusesWrites } from './redis-refuses.js';
  * Fault: after a failover the shared Redis is a read-only replica whose primary is gone. The lab makes it a replica of port 1, where
  * nothing listens. The proof shows that a chat causes READONLY errors in Redis.
  */
-export const redisReadOnly = defineFault({
+export const redisReadOnly = defineBuiltInFault({
   id: 'redis-read-only',
   title: 'the shared Redis is a read-only replica',
-  released: true,
-  at: 'none',
-  started: ({ lab }) => lab.redis.command('REPLICAOF', '127.0.0.1', '1').then(() => undefined),
-  undo: ({ lab }) => lab.redis.command('REPLICAOF', 'NO', 'ONE').then(() => undefined),
-  prove: ({ lab }) => proveRedisRefusesWrites(lab, 'READONLY'),
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  async injectAfterNodesStart({ lab }) {
+    await lab.redis.command('REPLICAOF', '127.0.0.1', '1');
+  },
+  async revert({ lab }) {
+    await lab.redis.command('REPLICAOF', 'NO', 'ONE');
+  },
+  proveActive: ({ lab }) => proveRedisRefusesWrites(lab, 'READONLY'),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

@@ -1,32 +1,33 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { readRedisCounter } from './observe/redis-counters.js';
 import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
 
-/** This is longer than the longest cycle of a stall and the gap after it. */
+/** The proof waits this long, which exceeds the longest stall (`stallMs` below) plus the longest gap after it (`betweenMs`). */
 const PROOF_DURATION_MS = 3_000;
 
 /**
  * Fault: the shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. The lab sends CLIENT PAUSE in a loop.
  * The proof shows that Redis's counter of that command rises.
  */
-export const redisStalls = defineFault<BackgroundTask>({
+export const redisStalls = defineBuiltInFault<BackgroundTask>({
   id: 'redis-stalls',
   title: 'the shared Redis stalls repeatedly',
-  released: true,
-  at: 'none',
-  ranges: { stallMs: [250, 1_000], betweenMs: [200, 1_000] },
-  starting: async ({ lab, drawn }) => {
-    const stallMs = Math.round(drawn('stallMs'));
-    return repeatInBackground(lab, stallMs + drawn('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  randomParameters: { stallMs: { min: 250, max: 1_000 }, betweenMs: { min: 200, max: 1_000 } },
+  injectBeforeNodesStart: async ({ lab, parameter }) => {
+    const stallMs = Math.round(parameter('stallMs'));
+    return repeatInBackground(lab, stallMs + parameter('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
   },
-  undo: async (_, state) => state?.stop(),
-  async prove({ lab }) {
-    const before = await readRedisCounter(lab, 'commandstats', 'client|pause');
+  revert: async (_context, stallLoop) => stallLoop?.stop(),
+  async proveActive({ lab }) {
+    // `client|pause` is the name of CLIENT PAUSE in Redis's statistics.
+    const pausesBefore = await readRedisCounter(lab, 'commandstats', 'client|pause');
     await sleep(PROOF_DURATION_MS);
-    const pauses = (await readRedisCounter(lab, 'commandstats', 'client|pause')) - before;
-    return { inForce: pauses > 0, seen: `Redis counted ${pauses} pauses in ${PROOF_DURATION_MS} ms` };
+    const pauses = (await readRedisCounter(lab, 'commandstats', 'client|pause')) - pausesBefore;
+    return { isActive: pauses > 0, observed: `Redis counted ${pauses} pauses in ${PROOF_DURATION_MS} ms` };
   },
-  expect: () => expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis')),
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
 });

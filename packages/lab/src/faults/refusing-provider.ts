@@ -1,43 +1,59 @@
+import type { NodeSetup } from '../files/node-files.js';
 import type { Expected } from '../lab.js';
-import { defineFault, type Fault, type FaultRecord } from './define-fault.js';
-import { suspect } from './expect.js';
+import { defineBuiltInFault, type FaultContext } from './built-in-fault.js';
+import type { Fault } from './define-fault.js';
+import { type Suspect, suspect } from './expect.js';
+import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { listens } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
+import { allNodes } from './select-nodes.js';
 
-interface RefusingProvider extends Required<Pick<FaultRecord<undefined>, 'id' | 'title' | 'setup'>> {
-  /** Returns how many of the lab's nodes must have a fallback for the provider in a rotation. */
-  expectedNodesWithFallback(nodes: number): number;
-  expect(provider: ReturnType<typeof suspect.provider>): Expected;
+/** What distinguishes one fault with a refusing provider from another. */
+interface RefusingProvider {
+  readonly id: string;
+  readonly title: string;
+  /** Changes each node's rotations (weighted groups of providers), and so decides whether the provider has a fallback in them. */
+  editNodeConfig(config: NodeSetup, context: FaultContext): NodeSetup;
+  /** Returns on how many of the lab's nodes the provider must have a fallback. */
+  expectedNodesWithFallback(nodeCount: number): number;
+  /** Returns the finding that a correct diagnosis reports, with the provider as its suspect. */
+  expectedDiagnosis(provider: Suspect): Expected;
 }
 
 /**
- * Defines a fault in which a provider refuses connections. `setup` decides whether its rotations have a fallback. The proof checks that
- * the provider's port is closed and counts the nodes that have one.
+ * Defines a fault in which a provider refuses connections. The proof checks that the provider's port is closed, and counts the nodes that
+ * have a fallback for the provider.
  */
-export function defineRefusingProviderFault({ id, title, setup, expectedNodesWithFallback, expect }: RefusingProvider): Fault {
-  return defineFault({
+export function defineRefusingProviderFault({
+  id,
+  title,
+  editNodeConfig,
+  expectedNodesWithFallback,
+  expectedDiagnosis,
+}: RefusingProvider): Fault {
+  return defineBuiltInFault({
     id,
     title,
-    released: true,
-    at: 'provider',
-    nodes: (spec) => spec.nodes.map((node) => node.id),
-    setup,
-    async started({ lab, place: target }) {
-      await lab.upstreams.behave(target, { kind: 'refuse' });
+    worksOnRealNodes: true,
+    targetKind: 'provider',
+    nodesToRestart: allNodes,
+    editNodeConfig,
+    async injectAfterNodesStart({ lab, target }) {
+      await setProviderBehaviour(lab, target, { kind: 'refuse' });
     },
-    async undo({ lab, place: target }) {
-      await lab.upstreams.behave(target, { kind: 'answer' });
+    async revert({ lab, target }) {
+      await restoreProvider(lab, target);
       await clearProviderCooldown(lab, target);
     },
-    async prove({ lab, place: target }) {
-      const isOpen = await listens(lab.upstreams.endpoint(target));
+    async proveActive({ lab, target }) {
+      const isOpen = await listens(providerEndpoint(lab, target));
       const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
-        inForce: !isOpen && nodesWithFallback === expectedNodesWithFallback(lab.nodes.length),
-        seen: `the port of ${target} is ${isOpen ? 'open' : 'closed'}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
+        isActive: !isOpen && nodesWithFallback === expectedNodesWithFallback(lab.nodes.length),
+        observed: `the port of ${target} is ${isOpen ? 'open' : 'closed'}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
-    expect: (_spec, target) => expect(suspect.provider(target)),
+    expectedDiagnosis: (_labSpec, target) => expectedDiagnosis(suspect.provider(target)),
   });
 }

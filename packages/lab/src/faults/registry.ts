@@ -4,13 +4,16 @@ import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
 import { faultList } from './fault-list.js';
 
-/** The faults that need no containers, in the order of docs/faults.md. */
+/** All faults that need no containers, in the order of docs/faults.md. */
 export const allFaults: readonly Fault[] = faultList;
 
-/** All faults, including those that only the docker engine can inject. */
+/** `allFaults` plus the faults that only a lab in Docker containers can inject. */
 export const knownFaults: readonly Fault[] = [...allFaults, ...containerFaults];
 
-/** Returns one request for each possible target of the fault, or a single request if it takes no target. */
+/**
+ * Lists the ways to inject a fault: one for each possible target (`place`), such as each node of the lab. A fault that takes no target has
+ * a single entry.
+ */
 export function faultTargets(fault: Fault, spec: LabSpec): readonly FaultRequest[] {
   const targets = fault.targets(spec);
   return targets.length === 0 ? [{ id: fault.id }] : targets.map((target) => ({ id: fault.id, place: target }));

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
+import { onLabStop } from './lab-access.js';
 
 /** A task that the lab repeats in the background. */
 export interface BackgroundTask {
@@ -10,7 +11,7 @@ export interface BackgroundTask {
 export function repeatInBackground(lab: Lab, pauseMs: number, work: () => Promise<unknown>): BackgroundTask {
   const controller = new AbortController();
   const { signal } = controller;
-  lab.internals.warden.onRelease(() => controller.abort());
+  onLabStop(lab, () => controller.abort());
   const loop = (async () => {
     while (!signal.aborted) {
       await work().catch(() => undefined);

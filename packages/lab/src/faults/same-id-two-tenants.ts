@@ -2,11 +2,15 @@ import { randomUUID } from 'node:crypto';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity, SpecRoute } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
+import { countProviderCalls, labGlobalToken } from './lab-access.js';
 import { summarizeReply } from './observe/chat.js';
+import { allNodes } from './select-nodes.js';
 
+/** The 2 tenants that collide: the callers of a global rotation (a weighted group of providers), and a user with a private rotation. */
 interface Tenants {
+  /** The route that calls the global rotation. */
   readonly route: SpecRoute;
   /** The id that the global rotation and the user's rotation share. */
   readonly rotation: string;
@@ -14,14 +18,17 @@ interface Tenants {
 }
 
 /** Returns the first route over a rotation and the first user who owns a provider, or undefined if the lab lacks either. */
-function findTenants(spec: LabSpec): Tenants | undefined {
-  const route = spec.routes.find(({ model }) => model.startsWith('rotation:'));
-  const user = spec.identities.find(({ own, harness }) => own !== undefined && harness !== true);
-  return route === undefined || user === undefined ? undefined : { route, rotation: route.model.slice('rotation:'.length), user };
+function findTenants(labSpec: LabSpec): Tenants | undefined {
+  const route = labSpec.routes.find(({ model }) => model.startsWith('rotation:'));
+  const user = labSpec.identities.find(
+    ({ own: privateProvider, harness: isTestUser }) => privateProvider !== undefined && isTestUser !== true,
+  );
+  if (route === undefined || user === undefined) return undefined;
+  return { route, rotation: route.model.slice('rotation:'.length), user };
 }
 
-function requireTenants(spec: LabSpec): Tenants {
-  const tenants = findTenants(spec);
+function requireTenants(labSpec: LabSpec): Tenants {
+  const tenants = findTenants(labSpec);
   if (tenants === undefined) throw new Error('Failed to find two tenants: the lab has no such route or user. Please report this.');
   return tenants;
 }
@@ -29,8 +36,11 @@ function requireTenants(spec: LabSpec): Tenants {
 const schemaOf = (lab: Lab): string => lab.spec.environments.production.schema;
 
 async function countAllProviderCalls(lab: Lab): Promise<number> {
-  const names = [...lab.spec.providers.map(({ id }) => id), ...lab.spec.identities.flatMap(({ own }) => own?.id ?? [])];
-  const counts = await Promise.all(names.map((name) => lab.upstreams.count(name)));
+  const privateProviders = lab.spec.identities
+    .map(({ own: privateProvider }) => privateProvider)
+    .filter((provider) => provider !== undefined);
+  const providers = [...lab.spec.providers, ...privateProviders];
+  const counts = await Promise.all(providers.map(({ id }) => countProviderCalls(lab, id)));
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
@@ -38,31 +48,32 @@ async function countAllProviderCalls(lab: Lab): Promise<number> {
  * Fault: a user's rotation has the same id as a global one, and AISBF's response cache does not separate tenants. The lab inserts that
  * rotation into MySQL. The proof sends one prompt to both rotations and shows that the second chat succeeds without calling any provider.
  */
-export const sameIdTwoTenants = defineFault({
+export const sameIdTwoTenants = defineBuiltInFault({
   id: 'same-id-two-tenants',
   title: "a user's rotation has the id of a global one, and gets its cached responses",
-  released: true,
-  at: 'none',
-  isPossible: (spec) => findTenants(spec) !== undefined,
-  nodes: (spec) => spec.nodes.map(({ id }) => id),
-  async starting({ lab }) {
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  isPossible: (labSpec) => findTenants(labSpec) !== undefined,
+  nodesToRestart: allNodes,
+  async injectBeforeNodesStart({ lab }) {
     const { rotation, user } = requireTenants(lab.spec);
-    const config = { model_name: rotation, providers: [{ provider_id: user.own?.id, models: [{ name: user.own?.model, weight: 1 }] }] };
+    const { own: privateProvider } = user;
+    const member = { provider_id: privateProvider?.id, models: [{ name: privateProvider?.model, weight: 1 }] };
+    const config = { model_name: rotation, providers: [member] };
     await lab.mysql.root(
       `INSERT INTO ${schemaOf(lab)}.user_rotations (user_id, rotation_id, config) SELECT id, ?, ? FROM ${schemaOf(lab)}.users WHERE username = ?`,
       [rotation, JSON.stringify(config), user.username ?? ''],
     );
-    return undefined;
   },
-  async undo({ lab }) {
+  async revert({ lab }) {
     await lab.mysql.root(`DELETE FROM ${schemaOf(lab)}.user_rotations WHERE rotation_id = ?`, [requireTenants(lab.spec).rotation]);
   },
-  async prove({ lab }) {
+  async proveActive({ lab }) {
     const { rotation, user } = requireTenants(lab.spec);
     const [node] = lab.nodes;
     const messages = [{ role: 'user', content: `lab ${randomUUID()}` }];
     await send(`${node?.url}/api/v1/chat/completions`, {
-      token: lab.internals.secrets.own,
+      token: labGlobalToken(lab),
       json: { model: `rotation/${rotation}`, messages },
     });
     const callsBefore = await countAllProviderCalls(lab);
@@ -72,9 +83,15 @@ export const sameIdTwoTenants = defineFault({
     });
     const providerCalls = (await countAllProviderCalls(lab)) - callsBefore;
     return {
-      inForce: response.status === 200 && providerCalls === 0,
-      seen: `for a prompt of the global rotation, ${user.id} gets ${summarizeReply(response)}; ${providerCalls} requests reached a provider`,
+      isActive: response.status === 200 && providerCalls === 0,
+      observed: `for a prompt of the global rotation, ${user.id} gets ${summarizeReply(response)}; ${providerCalls} requests reached a provider`,
     };
   },
-  expect: (spec) => expectedFinding(symptoms.staleCache, 'cache', 'infrastructure', suspect.route(spec, requireTenants(spec).route.id)),
+  expectedDiagnosis: (labSpec) =>
+    expectedFinding({
+      symptom: symptoms.staleCache,
+      faultyLayer: 'cache',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.route(labSpec, requireTenants(labSpec).route.id)],
+    }),
 });

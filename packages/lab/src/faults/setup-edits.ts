@@ -21,9 +21,10 @@ export function withResponsePrefix(setup: NodeSetup, prefix: string): NodeSetup 
 /** Moves an autoselect's selection model off `provider`, to the first other provider of type ollama, which can act as a selector. */
 function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
   if (!autoselect.selection_model.startsWith(`${provider}/`)) return autoselect;
-  const other = Object.values(setup.providers).find(({ id, type }) => id !== provider && type === 'ollama');
-  const model = other?.models[0]?.name;
-  return other === undefined || model === undefined ? autoselect : { ...autoselect, selection_model: `${other.id}/${model}` };
+  const replacement = Object.values(setup.providers).find(({ id, type }) => id !== provider && type === 'ollama');
+  const model = replacement?.models[0]?.name;
+  if (replacement === undefined || model === undefined) return autoselect;
+  return { ...autoselect, selection_model: `${replacement.id}/${model}` };
 }
 
 /** Ensures that no autoselect uses the provider for its selection model. */
@@ -36,8 +37,8 @@ export function withSoleRotationMember(setup: NodeSetup, provider: string): Node
   return {
     ...setup,
     rotations: mapRecordValues(setup.rotations, (rotation) => {
-      const alone = rotation.providers.filter((member) => member.provider_id === provider);
-      return alone.length === 0 ? rotation : { ...rotation, providers: alone };
+      const matchingMembers = rotation.providers.filter((member) => member.provider_id === provider);
+      return matchingMembers.length === 0 ? rotation : { ...rotation, providers: matchingMembers };
     }),
   };
 }
@@ -53,10 +54,10 @@ export function withoutProvider(setup: NodeSetup, provider: string): NodeSetup {
     ...rotation,
     providers: rotation.providers.filter((member) => member.provider_id !== provider),
   });
-  const reselected = withoutSelectionsOn(setup, provider);
+  const withSelectorsMoved = withoutSelectionsOn(setup, provider);
   return {
-    ...reselected,
-    providers: withoutKey(reselected.providers, provider),
-    rotations: mapRecordValues(reselected.rotations, withoutMember),
+    ...withSelectorsMoved,
+    providers: withoutKey(withSelectorsMoved.providers, provider),
+    rotations: mapRecordValues(withSelectorsMoved.rotations, withoutMember),
   };
 }

@@ -1,4 +1,6 @@
 import type { LabSpec } from '../spec/spec.js';
 
-/** Returns the delay that slow-component faults add: well above the routes' latency limit, but below the request timeout of 10 s. */
-export const delayAboveLatencyLimitMs = ({ maxLatencyMs }: LabSpec): number => maxLatencyMs + 1000;
+const MARGIN_MS = 1000;
+
+/** Returns the delay for a slow node or provider. It exceeds the routes' latency limit, but stays below the request timeout of 10 s. */
+export const delayAboveLatencyLimitMs = ({ maxLatencyMs }: LabSpec): number => maxLatencyMs + MARGIN_MS;

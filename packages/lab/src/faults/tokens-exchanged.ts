@@ -1,13 +1,13 @@
 import { identityOf, type LabSpec } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 
 const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
 
 /** Returns the user whose token is swapped with the target's: the next user of the lab, wrapping around. */
-function partnerOf(spec: LabSpec, target: string): string {
-  const ids = userIds(spec);
+function partnerOf(labSpec: LabSpec, target: string): string {
+  const ids = userIds(labSpec);
   return ids[(ids.indexOf(target) + 1) % ids.length] ?? target;
 }
 
@@ -15,37 +15,38 @@ function partnerOf(spec: LabSpec, target: string): string {
  * Fault: the tokens of 2 users were swapped in the applications' secrets. The lab swaps them in the cluster file. The proof looks up in
  * MySQL who owns the token that the file gives to the target.
  */
-export const tokensExchanged = defineFault({
+export const tokensExchanged = defineBuiltInFault({
   id: 'tokens-exchanged',
   title: 'the secrets of two users are exchanged',
-  released: true,
-  at: 'user',
-  targets: (spec) => (userIds(spec).length > 1 ? userIds(spec) : []),
-  cluster(document, { lab, place: target }) {
+  worksOnRealNodes: true,
+  targetKind: 'user',
+  possibleTargets: (labSpec) => (userIds(labSpec).length > 1 ? userIds(labSpec) : []),
+  editClusterFile(clusterFile, { lab, target }) {
     const [first, second] = [target, partnerOf(lab.spec, target)].map((id) =>
-      findDeclaredIdentity(document, identityOf(lab.spec, id).name),
+      findDeclaredIdentity(clusterFile, identityOf(lab.spec, id).name),
     );
-    if (first === undefined || second === undefined) return document;
-    const halfSwapped = editIdentity(document, first.id, (identity) => ({ ...identity, token: second.token }));
+    if (first === undefined || second === undefined) return clusterFile;
+    const halfSwapped = editIdentity(clusterFile, first.id, (identity) => ({ ...identity, token: second.token }));
     return editIdentity(halfSwapped, second.id, (identity) => ({ ...identity, token: first.token }));
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const { schema } = lab.spec.environments.production;
     const { username, token } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
+    // The cluster file holds `${NAME}` instead of the token, a reference to an environment variable.
+    const variableName = token.replaceAll(/[${}]/g, '');
     const [row] = await lab.mysql.root(
       `SELECT u.username FROM ${schema}.user_api_tokens t JOIN ${schema}.users u ON u.id = t.user_id WHERE t.token = ?`,
-      // The cluster file holds `${NAME}`, a reference to an environment variable.
-      [lab.env[token.replaceAll(/[${}]/g, '')] ?? ''],
+      [lab.env[variableName] ?? ''],
     );
     const owner = String(row?.['username']);
     const isPartner = owner === identityOf(lab.spec, partnerOf(lab.spec, target)).username;
-    return { inForce: isPartner && owner !== username, seen: `the cluster file gives ${username} a token of ${owner}` };
+    return { isActive: isPartner && owner !== username, observed: `the cluster file gives ${username} a token of ${owner}` };
   },
-  expect: (spec, target) =>
-    expectedFinding(
-      symptoms.tokenWorksHereNotThere,
-      'auth',
-      'credentials',
-      ...[target, partnerOf(spec, target)].map((id) => suspect.identity(spec, id)),
-    ),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'auth',
+      fixCategory: 'credentials',
+      suspects: [suspect.identity(labSpec, target), suspect.identity(labSpec, partnerOf(labSpec, target))],
+    }),
 });

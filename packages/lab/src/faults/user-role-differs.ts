@@ -1,10 +1,11 @@
 import type { Lab } from '../lab.js';
 import { identityOf, type LabSpec } from '../spec/spec.js';
-import { defineFault } from './define-fault.js';
+import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 
-const declaredRole = (spec: LabSpec, identity: string): 'user' | 'admin' => identityOf(spec, identity).role ?? 'user';
-const otherRole = (spec: LabSpec, identity: string): 'user' | 'admin' => (declaredRole(spec, identity) === 'admin' ? 'user' : 'admin');
+const declaredRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' => identityOf(labSpec, identity).role ?? 'user';
+const otherRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' =>
+  declaredRole(labSpec, identity) === 'admin' ? 'user' : 'admin';
 
 const usersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.users`;
 const usernameOf = (lab: Lab, identity: string): string => identityOf(lab.spec, identity).username ?? '';
@@ -17,24 +18,30 @@ function setRole(lab: Lab, identity: string, role: string): Promise<unknown> {
  * Fault: an administrator was made a plain user, or the reverse, and the cluster file and applications still expect the old role. The lab
  * changes the role in MySQL, and the proof reads it back.
  */
-export const userRoleDiffers = defineFault({
+export const userRoleDiffers = defineBuiltInFault({
   id: 'user-role-differs',
   title: 'a user has another role in the database than the apps rely on',
-  released: true,
-  at: 'user',
-  // Under the `playbook` contract (AISBF as documented) users have no roles.
-  targets: ({ contract, identities }) =>
+  worksOnRealNodes: true,
+  targetKind: 'user',
+  // Fake nodes can imitate AISBF's playbook instead of its release. Users then have no roles, so the fault has no target.
+  possibleTargets: ({ contract, identities }) =>
     contract === 'playbook' ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
-  async started({ lab, place: target }) {
+  async injectAfterNodesStart({ lab, target }) {
     await setRole(lab, target, otherRole(lab.spec, target));
   },
-  async undo({ lab, place: target }) {
+  async revert({ lab, target }) {
     await setRole(lab, target, declaredRole(lab.spec, target));
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const [row] = await lab.mysql.root(`SELECT role FROM ${usersTable(lab)} WHERE username = ?`, [usernameOf(lab, target)]);
     const role = String(row?.['role']);
-    return { inForce: role === otherRole(lab.spec, target), seen: `MySQL holds ${target} with the role ${role}` };
+    return { isActive: role === otherRole(lab.spec, target), observed: `MySQL holds ${target} with the role ${role}` };
   },
-  expect: (spec, target) => expectedFinding(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.tokenWorksHereNotThere,
+      faultyLayer: 'auth',
+      fixCategory: 'credentials',
+      suspects: [suspect.identity(labSpec, target)],
+    }),
 });

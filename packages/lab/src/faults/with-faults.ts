@@ -1,7 +1,9 @@
 import { LabNotStarted } from '../errors.js';
 import type { TargetedFault } from '../lab.js';
 
-/** A pause of this machine can spoil a proof that compares times, so a proof with an unexpected result is retried. */
+// Each fault has a proof: a test that observes from outside whether the fault is active ("in force").
+
+/** A proof with an unexpected result is retried, because a brief stall of this machine can spoil a proof that compares times. */
 const MAX_PROOF_ATTEMPTS = 3;
 
 async function proveWithRetries(fault: TargetedFault, shouldBeInForce: boolean): ReturnType<TargetedFault['prove']> {
@@ -12,26 +14,28 @@ async function proveWithRetries(fault: TargetedFault, shouldBeInForce: boolean):
 }
 
 /**
- * Throws unless the fault's proof shows that it is active ("in force").
+ * Throws unless the fault's proof shows that it is active.
  * @param others faults that were injected earlier and may hide this one
  */
 export async function proveInForce(fault: TargetedFault, others: readonly TargetedFault[] = []): Promise<void> {
-  const { inForce, seen } = await proveWithRetries(fault, true);
+  const { inForce, seen: observed } = await proveWithRetries(fault, true);
   if (inForce) return;
   const advice = others.length === 0 ? 'Please report this' : `Please revert what may hide it: ${others.map(({ id }) => id).join(', ')}`;
-  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${seen}. ${advice}.`);
+  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${observed}. ${advice}.`);
 }
 
+/** Throws if any of the faults is active. `when` completes the error message, e.g. "before it is injected". */
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {
   for (const fault of faults) {
-    const { inForce, seen } = await proveWithRetries(fault, false);
-    if (inForce) throw new Error(`Failed to prove ${fault.id}: it is in force ${when}: ${seen}. Please report this.`);
+    const { inForce, seen: observed } = await proveWithRetries(fault, false);
+    if (inForce) throw new Error(`Failed to prove ${fault.id}: it is in force ${when}: ${observed}. Please report this.`);
   }
 }
 
 /**
  * Injects faults into a running lab, proves that they are active, runs `work`, reverts them, and proves that they are gone.
- * @param provesAbsence set it to false in a modified lab, where a proof may hold even without its fault
+ * @param options `provesAbsence: false` skips the proofs that the faults are absent before and after. Use it in a lab with an unusual
+ * configuration, where a proof may succeed even without its fault.
  */
 export async function withFaults<T>(faults: readonly TargetedFault[], work: () => Promise<T>, { provesAbsence = true } = {}): Promise<T> {
   if (provesAbsence) await proveAbsent(faults, 'before it is injected');

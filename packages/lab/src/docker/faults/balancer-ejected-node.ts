@@ -1,38 +1,50 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedWarning, suspect } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import { handlesOf } from './handles-of.js';
+import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
+import { labContainers } from './lab-containers.js';
 
-/** The balancer ejected a node after one failure and never took it back. This needs at least 2 nodes. */
-export const balancerEjectedNode = defineFault({
+/**
+ * Fault: the balancer ejected a node after one failure and never took it back. The lab causes that failure by briefly closing the TCP proxy
+ * from the balancer to the node (`wires.balancer`). The proof shows that the node is up but gets no connection from the balancer.
+ */
+export const balancerEjectedNode = defineBuiltInFault({
   id: 'balancer-ejected-node',
   title: 'the balancer ejected a node that is healthy again',
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  targets: (spec) => (spec.nodes.length < 2 ? [] : spec.nodes.map(({ id }) => id)),
-  async started({ lab, place: target }) {
-    handlesOf(lab).balancer.eject(true);
-    const { balancer } = lab.node(target).wires;
-    await balancer.refuse();
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  possibleTargets: allNodesIfAtLeast(2),
+  async injectAfterNodesStart({ lab, target }) {
+    // From now on, the balancer ejects a node that fails.
+    labContainers(lab).balancer.eject(true);
+    const proxyToNode = lab.node(target).wires.balancer;
+    await proxyToNode.refuse();
+    // Some of these requests go to the node and fail, so the balancer ejects the node.
     await sampleBalancerStatuses(lab);
-    await balancer.revert();
+    await proxyToNode.revert();
   },
-  async undo({ lab }) {
-    handlesOf(lab).balancer.eject(false);
+  async revert({ lab }) {
+    labContainers(lab).balancer.eject(false);
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const node = lab.node(target);
-    const before = node.wires.balancer.connections;
+    const connectionsBefore = node.wires.balancer.connections;
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
-    const newConnections = node.wires.balancer.connections - before;
-    const isListening = await listens(node.own);
+    const newConnections = node.wires.balancer.connections - connectionsBefore;
+    const isListening = await listens(directEndpoint(node));
     return {
-      inForce: isListening && failed === 0 && newConnections === 0,
-      seen: `${target} ${isListening ? 'listens' : 'does not listen'} and gets ${newConnections} of ${statuses.length} requests through the balancer; ${failed} fail`,
+      isActive: isListening && failed === 0 && newConnections === 0,
+      observed: `${target} ${isListening ? 'listens' : 'does not listen'} and gets ${newConnections} of ${statuses.length} requests through the balancer; ${failed} fail`,
     };
   },
-  expect: (spec, target) => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedWarning({
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer, suspect.node(labSpec, target)],
+    }),
 });

@@ -1,38 +1,49 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import { handlesOf } from './handles-of.js';
+import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
+import { labContainers } from './lab-containers.js';
 
-/** A node is dead, but the balancer retries on the next one, so clients notice nothing. This needs at least 2 nodes. */
-export const balancerHidesDeadNode = defineFault({
+/**
+ * Fault: a node is dead, but the balancer retries on the next one, so clients notice nothing. The proof shows that the node's port is
+ * closed and that no request through the balancer fails.
+ */
+export const balancerHidesDeadNode = defineBuiltInFault({
   id: 'balancer-hides-dead-node',
   title: 'a node is down, and the balancer hides it by retrying the next one',
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  targets: (spec) => (spec.nodes.length < 2 ? [] : spec.nodes.map(({ id }) => id)),
-  async started({ lab, place: target }) {
-    handlesOf(lab).balancer.retry(true);
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  possibleTargets: allNodesIfAtLeast(2),
+  async injectAfterNodesStart({ lab, target }) {
+    labContainers(lab).balancer.retry(true);
     const node = lab.node(target);
     await node.kill();
-    // The node's TCP proxies must refuse connections too, as the dead node's port would.
+    // Clients and the balancer reach the node through TCP proxies (`wires`). These must refuse connections too, as a dead node would.
     await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
   },
-  async undo({ lab, place: target }) {
+  async revert({ lab, target }) {
     const node = lab.node(target);
     await Promise.all([node.wires.client.revert(), node.wires.balancer.revert()]);
     if (!node.running()) await node.start();
-    handlesOf(lab).balancer.retry(false);
+    labContainers(lab).balancer.retry(false);
   },
-  async prove({ lab, place: target }) {
-    const open = await listens(lab.node(target).own);
+  async proveActive({ lab, target }) {
+    const isOpen = await listens(directEndpoint(lab.node(target)));
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
-      inForce: !open && failed === 0,
-      seen: `the port of ${target} is ${open ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
+      isActive: !isOpen && failed === 0,
+      observed: `the port of ${target} is ${isOpen ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

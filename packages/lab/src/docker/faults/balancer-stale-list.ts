@@ -1,40 +1,51 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { nodeOf } from '../../spec/spec.js';
-import { handlesOf } from './handles-of.js';
+import { labContainers } from './lab-containers.js';
 
-const keyOf = (target: string): string => `balancer-stale-list:${target}`;
+/** Returns the key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
+const editKeyFor = (target: string): string => `balancer-stale-list:${target}`;
 
-/** The balancer was reloaded with an outdated list, so it sends one node's share of the requests to an address where nothing listens. */
-export const balancerStaleList = defineFault({
+/**
+ * Fault: the balancer was reloaded with an outdated list of upstreams, so it sends one node's share of the requests to an address where
+ * nothing listens. The proof finds that address in the balancer's configuration, and shows that requests fail although the node is up.
+ */
+export const balancerStaleList = defineBuiltInFault({
   id: 'balancer-stale-list',
   title: "the balancer was reloaded with a node's old address",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
     const { name } = nodeOf(lab.spec, target);
     // Port 1 in the balancer's own container is closed, so requests fail at once.
-    lab.balancer.upstreams.put(keyOf(target), (upstreams) =>
+    lab.balancer.upstreams.put(editKeyFor(target), (upstreams) =>
       upstreams.map((upstream) => (upstream.name === name ? { name, endpoint: { host: '127.0.0.1', port: 1 } } : upstream)),
     );
   },
-  async undo({ lab, place: target }) {
-    lab.balancer.upstreams.drop(keyOf(target));
+  async revert({ lab, target }) {
+    lab.balancer.upstreams.drop(editKeyFor(target));
   },
-  async prove({ lab, place: target }) {
+  async proveActive({ lab, target }) {
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
-    const isListening = await listens(lab.node(target).own);
-    const { output } = await handlesOf(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
-    const stale = output.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(output);
+    const isListening = await listens(directEndpoint(lab.node(target)));
+    const { output: balancerConfig } = await labContainers(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
+    // The balancer is nginx or HAProxy, so there is one pattern for each configuration format.
+    const hasOldAddress = balancerConfig.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(balancerConfig);
     return {
-      inForce: isListening && stale && failed > 0,
-      seen: `${target} ${isListening ? 'listens' : 'does not listen'}; the balancer's list ${stale ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,
+      isActive: isListening && hasOldAddress && failed > 0,
+      observed: `${target} ${isListening ? 'listens' : 'does not listen'}; the balancer's list ${hasOldAddress ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,
     };
   },
-  expect: (spec, target) =>
-    expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer, suspect.node(labSpec, target)],
+    }),
 });

@@ -1,48 +1,56 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect } from '../../faults/expect.js';
+import { nodeUrls } from '../../faults/lab-access.js';
+import { onlyTargetNode } from '../../faults/select-nodes.js';
+import type { Lab } from '../../lab.js';
 import { send } from '../../send.js';
-import { handlesOf } from './handles-of.js';
+import { nodeContainerControls } from './lab-containers.js';
 
-/** Debian installs libfaketime here, in both the substitute node image and docker/node/Dockerfile. The dynamic loader expands $LIB. */
+/** The path of libfaketime, which shifts a process's clock, in the nodes' Debian images. The dynamic loader expands $LIB. */
 const FAKETIME_LIBRARY = '/usr/$LIB/faketime/libfaketime.so.1';
 
 const DAYS_AHEAD = 2;
 const DAY_MS = 86_400_000;
 
 /** Returns the time in a node's container in milliseconds, as its `date` command reports it. */
-async function clockOf(lab: Parameters<typeof handlesOf>[0], target: string): Promise<number> {
-  const { output } = await handlesOf(lab).node(target).docker.container().exec(['date', '+%s']);
-  return Number(/\d{9,}/.exec(output)?.[0]) * 1000;
+async function readContainerTimeMs(lab: Lab, target: string): Promise<number> {
+  const { output } = await nodeContainerControls(lab, target).container().exec(['date', '+%s']);
+  const unixSeconds = Number(/\d{9,}/.exec(output)?.[0]);
+  return unixSeconds * 1000;
 }
 
-/** The wall clock of a node's machine is 2 days ahead. Its timers run normally. */
-export const nodeClockDiffers = defineFault({
+/**
+ * Fault: the wall clock of a node's machine is 2 days ahead, while its timers run normally. The lab restarts the node with libfaketime in
+ * its container's environment (`extras.env`). The proof reads the container's clock and shows that the node still responds.
+ */
+export const nodeClockDiffers = defineBuiltInFault({
   id: 'node-clock-differs',
   title: "a node's clock is two days ahead",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  async starting({ lab, place: target }) {
-    handlesOf(lab).node(target).docker.extras.env = {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  async injectBeforeNodesStart({ lab, target }) {
+    nodeContainerControls(lab, target).extras.env = {
       LD_PRELOAD: FAKETIME_LIBRARY,
       FAKETIME: `+${DAYS_AHEAD}d`,
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
       DONT_FAKE_MONOTONIC: '1',
     };
-    return undefined;
   },
-  async undo({ lab, place: target }) {
-    delete handlesOf(lab).node(target).docker.extras.env;
+  async revert({ lab, target }) {
+    delete nodeContainerControls(lab, target).extras.env;
   },
-  async prove({ lab, place: target }) {
-    const { own: endpoint } = lab.node(target);
-    const ahead = Math.round(((await clockOf(lab, target)) - Date.now()) / DAY_MS);
-    const { status } = await send(`http://${endpoint.host}:${endpoint.port}/`);
+  async proveActive({ lab, target }) {
+    const { directUrl } = nodeUrls(lab.node(target));
+    const containerTimeMs = await readContainerTimeMs(lab, target);
+    const daysAhead = Math.round((containerTimeMs - Date.now()) / DAY_MS);
+    const { status } = await send(`${directUrl}/`);
     return {
-      inForce: ahead === DAYS_AHEAD && status === 200,
-      seen: `its container's clock is ${ahead} days ahead of this machine's (is libfaketime in the image of the nodes?); it returns ${status}`,
+      isActive: daysAhead === DAYS_AHEAD && status === 200,
+      observed: `its container's clock is ${daysAhead} days ahead of this machine's (is libfaketime in the image of the nodes?); it returns ${status}`,
     };
   },
-  expect: (spec, target) => expectedFinding(null, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });

@@ -1,51 +1,59 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens, probeTcpPort } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import type { Endpoint } from '../../net/endpoint.js';
 import { NODE_PORT } from '../docker-node.js';
-import { handlesOf } from './handles-of.js';
+import { nodeContainerControls } from './lab-containers.js';
 
-const TIMEOUT_MS = 60_000;
-/** The kernel takes 3 s to give up on an address that no host has. */
+const MAX_WAIT_MS = 60_000;
+/** This exceeds the 3 s that the kernel takes to give up on an address that no host has. */
 const CONNECT_TIMEOUT_MS = 5_000;
 
 /** Waits until connections to a removed address fail. They hang for as long as the kernel still has the address cached. */
 async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  while ((await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS)) !== 'closed' && Date.now() < deadline);
+  const deadline = Date.now() + MAX_WAIT_MS;
+  let portState = await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS);
+  while (portState !== 'closed' && Date.now() < deadline) portState = await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS);
 }
 
-/** A node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
-export const nodeCutFromBalancer = defineFault({
+/** Fault: a node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
+export const nodeCutFromBalancer = defineBuiltInFault({
   id: 'node-cut-from-balancer',
   title: 'the balancer lost its link to one node, which responds to direct requests',
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async started({ lab, place: target }) {
-    const { front, container } = handlesOf(lab).node(target).docker;
-    if (front === undefined) return;
-    const endpoint = { host: container().addressIn(front), port: NODE_PORT };
-    await container().leave(front);
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
+    const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
+    if (balancerNetwork === undefined) return;
+    const endpoint = { host: container().addressIn(balancerNetwork), port: NODE_PORT };
+    await container().leave(balancerNetwork);
     await waitUntilUnreachable(endpoint);
   },
-  async undo({ lab, place: target }) {
-    const { front, container, follow } = handlesOf(lab).node(target).docker;
-    if (front !== undefined) await container().join(front);
-    follow();
+  async revert({ lab, target }) {
+    const { front: balancerNetwork, container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
+    if (balancerNetwork !== undefined) await container().join(balancerNetwork);
+    // Rejoining has changed the container's addresses, and the lab's TCP proxies must use the new ones.
+    updateProxyAddresses();
   },
-  async prove({ lab, place: target }) {
-    const { front, container } = handlesOf(lab).node(target).docker;
-    const isInNetwork = front !== undefined && (await container().networks()).includes(front.name);
-    const isListening = await listens(lab.node(target).own);
+  async proveActive({ lab, target }) {
+    const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
+    const isInNetwork = balancerNetwork !== undefined && (await container().networks()).includes(balancerNetwork.name);
+    const isListening = await listens(directEndpoint(lab.node(target)));
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
-      inForce: isListening && !isInNetwork && failed > 0,
-      seen: `${target} ${isListening ? 'listens' : 'does not listen'} and is ${isInNetwork ? '' : 'not '}in the balancer's network; ${failed} of ${statuses.length} requests through the balancer fail`,
+      isActive: isListening && !isInNetwork && failed > 0,
+      observed: `${target} ${isListening ? 'listens' : 'does not listen'} and is ${isInNetwork ? '' : 'not '}in the balancer's network; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) =>
-    expectedFinding(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'balancer',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.balancer, suspect.node(labSpec, target)],
+    }),
 });

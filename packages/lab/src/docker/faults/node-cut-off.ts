@@ -1,32 +1,39 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
-import { handlesOf, stateOf } from './handles-of.js';
+import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
 
-/** A node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
-export const nodeCutOff = defineFault({
+/** Fault: a node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
+export const nodeCutOff = defineBuiltInFault({
   id: 'node-cut-off',
   title: "a node's container was taken off its networks",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async started({ lab, place: target }) {
-    const { network, front, container } = handlesOf(lab).node(target).docker;
-    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().leave(labNetwork);
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
+    const { network: privateNetwork, front: balancerNetwork, container } = nodeContainerControls(lab, target);
+    for (const labNetwork of [privateNetwork, balancerNetwork]) if (labNetwork !== undefined) await container().leave(labNetwork);
   },
-  async undo({ lab, place: target }) {
-    const { network, front, container, follow } = handlesOf(lab).node(target).docker;
-    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().join(labNetwork);
-    // Rejoining has changed the container's addresses and its published port.
-    follow();
+  async revert({ lab, target }) {
+    const { network: privateNetwork, front: balancerNetwork, container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
+    for (const labNetwork of [privateNetwork, balancerNetwork]) if (labNetwork !== undefined) await container().join(labNetwork);
+    // Rejoining has changed the container's addresses and its published port, and the lab's TCP proxies must use the new ones.
+    updateProxyAddresses();
   },
-  async prove({ lab, place: target }) {
-    const { Running, networks } = await stateOf(lab, target);
-    const open = await listens(lab.node(target).own);
+  async proveActive({ lab, target }) {
+    const { Running, networks } = await inspectNodeContainer(lab, target);
+    const isOpen = await listens(directEndpoint(lab.node(target)));
     return {
-      inForce: Running && networks.length === 0 && !open,
-      seen: `its container ${Running ? 'runs' : 'does not run'} in ${networks.length} networks; its port is ${open ? 'open' : 'out of reach'}`,
+      isActive: Running && networks.length === 0 && !isOpen,
+      observed: `its container ${Running ? 'runs' : 'does not run'} in ${networks.length} networks; its port is ${isOpen ? 'open' : 'out of reach'}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

@@ -1,28 +1,35 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
-import { stateOf } from './handles-of.js';
+import { inspectNodeContainer } from './lab-containers.js';
 
-/** A node's container was killed. The balancer has not noticed, and still sends requests to it. */
-export const nodeKilled = defineFault({
+/** Fault: a node's container was killed. The balancer has not noticed, and still sends requests to it. */
+export const nodeKilled = defineBuiltInFault({
   id: 'node-killed',
   title: "a node's container was killed",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
     await lab.node(target).kill();
   },
-  async undo({ lab, place: target }) {
+  async revert({ lab, target }) {
     if (!lab.node(target).running()) await lab.node(target).start();
   },
-  async prove({ lab, place: target }) {
-    const { Status, ExitCode } = await stateOf(lab, target);
-    const open = await listens(lab.node(target).own);
+  async proveActive({ lab, target }) {
+    const { Status, ExitCode } = await inspectNodeContainer(lab, target);
+    const isOpen = await listens(directEndpoint(lab.node(target)));
     return {
-      inForce: Status === 'exited' && !open,
-      seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}`,
+      isActive: Status === 'exited' && !isOpen,
+      observed: `its container is ${Status} (${ExitCode}), its port is ${isOpen ? 'open' : 'closed'}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

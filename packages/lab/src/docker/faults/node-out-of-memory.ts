@@ -1,44 +1,54 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { handlesOf, stateOf } from './handles-of.js';
+import { onlyTargetNode } from '../../faults/select-nodes.js';
+import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
 
-const LIMIT_MB = 256;
+const MEMORY_LIMIT_MB = 256;
 const TIMEOUT_MS = 30_000;
+const POLL_INTERVAL_MS = 20;
 
-/** This script is preloaded into the node's process, and starts to leak memory on SIGUSR2. */
-const LEAK = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kept.push(Buffer.alloc(2**23,1)),5)})`;
+/** This script is preloaded into the node's process, and leaks 8 MiB every 5 ms once it gets SIGUSR2. */
+const LEAK_SCRIPT = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kept.push(Buffer.alloc(2**23,1)),5)})`;
 
-/** A node leaks memory beyond its container's limit, and the kernel kills it. */
-export const nodeOutOfMemory = defineFault({
+/**
+ * Fault: a node leaks memory beyond its container's limit, and the kernel kills it. The lab restarts the container with a memory limit and
+ * the leak script in its settings (`extras`), and then triggers the leak. The proof reads the cause of the exit from Docker.
+ */
+export const nodeOutOfMemory = defineBuiltInFault({
   id: 'node-out-of-memory',
   title: 'a node outgrew the memory limit of its container and was killed',
-  released: false,
-  engine: 'docker',
-  at: 'node',
-  nodes: (_spec, target) => [target],
-  async starting({ lab, place: target }) {
-    const { extras } = handlesOf(lab).node(target).docker;
-    extras.memory = LIMIT_MB;
-    extras.env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(LEAK)}` };
-    return undefined;
+  worksOnRealNodes: false,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  nodesToRestart: onlyTargetNode,
+  async injectBeforeNodesStart({ lab, target }) {
+    const { extras } = nodeContainerControls(lab, target);
+    extras.memory = MEMORY_LIMIT_MB;
+    extras.env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(LEAK_SCRIPT)}` };
   },
-  async started({ lab, place: target }) {
-    await handlesOf(lab).node(target).docker.container().signal('SIGUSR2');
+  async injectAfterNodesStart({ lab, target }) {
+    await nodeContainerControls(lab, target).container().signal('SIGUSR2');
     const deadline = Date.now() + TIMEOUT_MS;
-    while (lab.node(target).running() && Date.now() < deadline) await sleep(20);
+    while (lab.node(target).running() && Date.now() < deadline) await sleep(POLL_INTERVAL_MS);
   },
-  async undo({ lab, place: target }) {
-    const { extras } = handlesOf(lab).node(target).docker;
+  async revert({ lab, target }) {
+    const { extras } = nodeContainerControls(lab, target);
     delete extras.memory;
     delete extras.env;
   },
-  async prove({ lab, place: target }) {
-    const { OOMKilled, Status, ExitCode } = await stateOf(lab, target);
+  async proveActive({ lab, target }) {
+    const { OOMKilled, Status, ExitCode } = await inspectNodeContainer(lab, target);
     return {
-      inForce: OOMKilled && Status === 'exited',
-      seen: `its container is ${Status} (${ExitCode}), ${OOMKilled ? 'killed' : 'not killed'} for want of memory`,
+      isActive: OOMKilled && Status === 'exited',
+      observed: `its container is ${Status} (${ExitCode}), ${OOMKilled ? 'killed' : 'not killed'} for want of memory`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

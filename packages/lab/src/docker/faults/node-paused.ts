@@ -1,34 +1,43 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
+import { directEndpoint } from '../../faults/lab-access.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { send } from '../../send.js';
-import { stateOf } from './handles-of.js';
+import { inspectNodeContainer } from './lab-containers.js';
 
-/** A node's container is paused. The kernel still accepts connections for it, but no response comes. */
-export const nodePaused = defineFault({
+const TIMEOUT_MS = 1500;
+
+/** Fault: a node's container is paused. The kernel still accepts connections for it, but no response comes. */
+export const nodePaused = defineBuiltInFault({
   id: 'node-paused',
   title: "a node's container is paused: it accepts connections and never responds",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async started({ lab, place: target }) {
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
     await lab.node(target).freeze();
   },
-  async undo({ lab, place: target }) {
-    if ((await stateOf(lab, target)).Paused) await lab.node(target).thaw();
+  async revert({ lab, target }) {
+    if ((await inspectNodeContainer(lab, target)).Paused) await lab.node(target).thaw();
   },
-  async prove({ lab, place: target }) {
-    const { Paused } = await stateOf(lab, target);
-    const { own: endpoint } = lab.node(target);
-    const open = await listens(endpoint);
-    const outcome = await send(`http://${endpoint.host}:${endpoint.port}/`, { timeoutMs: 1500 }).then(
+  async proveActive({ lab, target }) {
+    const { Paused } = await inspectNodeContainer(lab, target);
+    const endpoint = directEndpoint(lab.node(target));
+    const isOpen = await listens(endpoint);
+    const outcome = await send(`http://${endpoint.host}:${endpoint.port}/`, { timeoutMs: TIMEOUT_MS }).then(
       ({ status }) => `returns ${status}`,
       () => 'does not respond',
     );
     return {
-      inForce: Paused && open && outcome === 'does not respond',
-      seen: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${open ? 'open' : 'closed'} and ${outcome}`,
+      isActive: Paused && isOpen && outcome === 'does not respond',
+      observed: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${isOpen ? 'open' : 'closed'} and ${outcome}`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

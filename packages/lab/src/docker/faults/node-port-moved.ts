@@ -1,44 +1,59 @@
-import { defineFault } from '../../faults/define-fault.js';
+import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { NODE_PORT } from '../docker-node.js';
-import { handlesOf } from './handles-of.js';
+import { nodeContainerControls } from './lab-containers.js';
 
-/** A node's container was restarted and got a new published port. Clients that use the old one cannot connect. */
-export const nodePortMoved = defineFault<number>({
+const MAX_RESTARTS = 5;
+
+/**
+ * Fault: a node's container was restarted and got a new published port, so clients that use the old port cannot connect. The lab notes the
+ * old port, restarts the container, and points the TCP proxies (`wires`) of clients and the balancer at the old port. The proof shows that
+ * the old port is closed and the new port is open.
+ */
+export const nodePortMoved = defineBuiltInFault<number>({
   id: 'node-port-moved',
   title: "a node's published port changed when its container was restarted",
-  released: true,
-  engine: 'docker',
-  at: 'node',
-  async starting({ lab, place: target }) {
-    return handlesOf(lab).node(target).docker.container().published(NODE_PORT);
+  worksOnRealNodes: true,
+  requiresLabEngine: 'docker',
+  targetKind: 'node',
+  async injectBeforeNodesStart({ lab, target }) {
+    return nodeContainerControls(lab, target).container().published(NODE_PORT);
   },
-  async started({ lab, place: target }, oldPort) {
-    const { container, follow } = handlesOf(lab).node(target).docker;
+  async injectAfterNodesStart({ lab, target }, oldPort) {
+    const { container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
     const node = lab.node(target);
     // Docker may assign the same port again, which would be no fault.
-    for (let attempt = 0; attempt < 5 && container().published(NODE_PORT) === oldPort; attempt += 1) {
+    for (let attempt = 0; attempt < MAX_RESTARTS && container().published(NODE_PORT) === oldPort; attempt += 1) {
       await container().stop();
       await container().start();
     }
-    follow();
+    // First point all of the node's proxies at its new addresses, then point the 2 incoming ones back at the old port.
+    updateProxyAddresses();
     if (oldPort !== undefined)
-      for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: oldPort });
+      for (const link of [node.wires.client, node.wires.balancer]) link.retarget({ host: '127.0.0.1', port: oldPort });
   },
-  async undo({ lab, place: target }) {
-    handlesOf(lab).node(target).docker.follow();
+  async revert({ lab, target }) {
+    // Points the proxies at the container's current addresses.
+    nodeContainerControls(lab, target).follow();
   },
-  async prove({ lab, place: target }, oldPort) {
-    const newPort = handlesOf(lab).node(target).docker.container().published(NODE_PORT);
+  async proveActive({ lab, target }, oldPort) {
+    const newPort = nodeContainerControls(lab, target).container().published(NODE_PORT);
     const [isOldPortOpen, isNewPortOpen] = await Promise.all([
       oldPort === undefined ? false : listens({ host: '127.0.0.1', port: oldPort }),
       listens({ host: '127.0.0.1', port: newPort }),
     ]);
+    const hasMoved = oldPort !== undefined && newPort !== oldPort;
     return {
-      inForce: oldPort !== undefined && newPort !== oldPort && !isOldPortOpen && isNewPortOpen,
-      seen: `it was published at ${oldPort ?? 'no other port'} (${isOldPortOpen ? 'open' : 'closed'}) and is at ${newPort} (${isNewPortOpen ? 'open' : 'closed'})`,
+      isActive: hasMoved && !isOldPortOpen && isNewPortOpen,
+      observed: `it was published at ${oldPort ?? 'no other port'} (${isOldPortOpen ? 'open' : 'closed'}) and is at ${newPort} (${isNewPortOpen ? 'open' : 'closed'})`,
     };
   },
-  expect: (spec, target) => expectedFinding(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({
+      symptom: symptoms.everyOtherRequestFails,
+      faultyLayer: 'node',
+      fixCategory: 'infrastructure',
+      suspects: [suspect.node(labSpec, target)],
+    }),
 });

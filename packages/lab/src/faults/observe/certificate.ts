@@ -6,21 +6,22 @@ import type { NodeTlsProxy } from '../behind-tls.js';
 
 /** The result of a TLS handshake with one node. */
 export interface HandshakeResult {
+  /** The node's id in the lab. */
   readonly node: string;
   /** The error code, e.g. `CERT_HAS_EXPIRED`, if the handshake failed. */
-  readonly refusedFor?: string;
+  readonly errorCode?: string;
   /** The certificate's expiry date, if the handshake succeeded. */
-  readonly ends?: Date;
+  readonly expiresAt?: Date;
 }
 
-/** Performs a TLS handshake with a node's TLS proxy (`front`), as a client that trusts the lab's CA. */
-export async function tryTlsHandshake({ node, ca, front }: NodeTlsProxy): Promise<HandshakeResult> {
-  const socket = connect({ host: LOOPBACK, port: front.port, ca: await readFile(ca) });
+/** Performs a TLS handshake with a node's TLS proxy, as a client that trusts the lab's CA. */
+export async function tryTlsHandshake({ labId: node, ca, server }: NodeTlsProxy): Promise<HandshakeResult> {
+  const socket = connect({ host: LOOPBACK, port: server.port, ca: await readFile(ca) });
   try {
     await once(socket, 'secureConnect');
-    return { node, ends: new Date(socket.getPeerCertificate().valid_to) };
+    return { node, expiresAt: new Date(socket.getPeerCertificate().valid_to) };
   } catch (error) {
-    return { node, refusedFor: error instanceof Error && 'code' in error ? String(error.code) : String(error) };
+    return { node, errorCode: error instanceof Error && 'code' in error ? String(error.code) : String(error) };
   } finally {
     socket.destroy();
   }

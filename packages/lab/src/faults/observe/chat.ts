@@ -3,9 +3,15 @@ import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 import { tokenCheckPath } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
+import { labGlobalToken } from '../lab-access.js';
 
-/** Makes a node look up a user's token in its database. It prefers the dedicated test user (`harness`), which no route uses. */
-export function probeAsUser(lab: Lab, node: LabNode): Promise<Reply> {
+// Requests that faults send to a node, to prove that they are active.
+
+/**
+ * Sends a request with a user's token, which makes the node look that token up in its database. It prefers the dedicated test user (marked
+ * `harness`), whom no route uses.
+ */
+export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find(({ harness }) => harness === true) ?? users[0];
   return send(`${node.url}${tokenCheckPath(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
@@ -18,7 +24,7 @@ export interface ChatOptions {
   readonly token?: false;
 }
 
-/** Returns the provider that proofs call by default: the lab's first. */
+/** Returns the lab's first provider, which chats go to by default. */
 export function defaultLabProvider(lab: Lab): { readonly id: string; readonly model: string } {
   const [first] = lab.spec.providers;
   if (first === undefined) throw new Error('Failed to call a provider: the lab has none. Please report this.');
@@ -26,13 +32,16 @@ export function defaultLabProvider(lab: Lab): { readonly id: string; readonly mo
 }
 
 /**
- * Sends a chat with a unique prompt, which no cache holds, to a node or the balancer. It uses the global token of the node's environment.
+ * Sends a chat with a unique prompt, which no cache holds, to a node or the balancer. It uses the global token of the node's environment,
+ * production or staging.
  */
 export function sendUniqueChat(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOptions = {}): Promise<Reply> {
   const { id, model } = defaultLabProvider(lab);
-  const token = node === lab.staging ? lab.token(lab.spec.stagingIdentity.id) : lab.internals.secrets.own;
+  const isStagingNode = node === lab.staging;
+  const token = isStagingNode ? lab.token(lab.spec.stagingIdentity.id) : labGlobalToken(lab);
+  const credentials = options.token === false ? {} : { token };
   return send(`${node.url}/api/v1/chat/completions`, {
-    ...(options.token === false ? {} : { token }),
+    ...credentials,
     json: { model: options.model ?? `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
 }

@@ -1,13 +1,14 @@
 import path from 'node:path';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
-import { probeAsUser } from './chat.js';
+import { requestWithUserToken } from './chat.js';
 import { watchMysql } from './mysql-log.js';
 
 /** Makes a node look up a token, and returns the accounts with which it queried the shared MySQL meanwhile. */
 export async function mysqlAccountsUsedBy(lab: Lab, node: LabNode): Promise<readonly string[]> {
-  const statements = await watchMysql(lab.mysql, () => probeAsUser(lab, node));
-  return [...new Set(statements.filter(({ host }) => host === node.spec.host).map(({ account }) => account))];
+  const statements = await watchMysql(lab.mysql, () => requestWithUserToken(lab, node));
+  const nodeStatements = statements.filter(({ host }) => host === node.spec.host);
+  return [...new Set(nodeStatements.map(({ account }) => account))];
 }
 
 /** Returns the path of the SQLite file that a node uses when it has no MySQL. */

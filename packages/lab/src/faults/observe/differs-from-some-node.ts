@@ -1,8 +1,12 @@
 import type { Lab } from '../../lab.js';
 
 /**
- * Returns whether a node shows a symptom that at least one other node, if there is any, does not. It need not be the only one `showing`
- * it, because the same fault may be injected on several nodes.
+ * Returns whether a node has a symptom while at least one other node is free of it. Several nodes may have the symptom, because a fault can
+ * be injected on several. In a lab with only 1 node, it is enough that this node has the symptom.
  */
-export const differsFromSomeNode = (node: string, showing: readonly string[], { nodes }: Pick<Lab, 'nodes'>): boolean =>
-  showing.includes(node) && (nodes.length === 1 || showing.length < nodes.length);
+export function differsFromSomeNode(nodeId: string, idsWithSymptom: readonly string[], { nodes }: Pick<Lab, 'nodes'>): boolean {
+  if (!idsWithSymptom.includes(nodeId)) return false;
+  const isOnlyNode = nodes.length === 1;
+  const isSomeNodeHealthy = idsWithSymptom.length < nodes.length;
+  return isOnlyNode || isSomeNodeHealthy;
+}

@@ -8,20 +8,26 @@ export interface RedisCommand {
   readonly key: string;
 }
 
+/** Matches `+TIMESTAMP [DATABASE SOURCE] "word" "word"`. The source is `HOST:PORT`, `[IPV6]:PORT` or `lua`. */
 const LINE = /^\+\d+\.\d+ \[\d+ (?<source>[^\]]+(?:\]:\d+)?)\] (?<words>".*")$/;
+/** Matches one quoted word, which may contain backslash escapes. */
 const WORD = /"((?:[^"\\]|\\.)*)"/g;
+/** Matches a hexadecimal escape such as `\x1f`, or a one-character escape such as `\n`. */
 const ESCAPE = /\\(?:x([0-9a-f]{2})|(.))/g;
 const NAMED_ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 
 /**
- * Parses a line of MONITOR output, e.g. `+1339518083.107412 [0 127.0.0.1:60866] "setex" "a:b" "10" "{\"c\":1}"`.
- * Returns undefined for any other line. Redis's `sdscatrepr` escapes unprintable bytes as `\xHH`; each becomes 1 character.
+ * Parses a line of MONITOR output, e.g. `+1339518083.107412 [0 127.0.0.1:60866] "setex" "a:b" "10" "{\"c\":1}"`. Returns undefined for any
+ * other line. Redis escapes unprintable bytes as `\xHH`; each becomes 1 character.
  */
 export function parseMonitorLine(line: string): RedisCommand | undefined {
   const { source, words } = LINE.exec(line)?.groups ?? {};
   if (source === undefined || words === undefined) return undefined;
-  const [command = '', key = ''] = [...words.matchAll(WORD)].map(([, word = '']) => unescapeWord(word));
-  return { host: source.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''), command: command.toUpperCase(), key };
+  const unescapedWords = [...words.matchAll(WORD)].map(([, word = '']) => unescapeWord(word));
+  const [command = '', key = ''] = unescapedWords;
+  const sourceWithoutPort = source.replace(/:\d+$/, '');
+  const hostWithoutBrackets = sourceWithoutPort.replace(/^\[|\]$/g, '');
+  return { host: hostWithoutBrackets, command: command.toUpperCase(), key };
 }
 
 function unescapeWord(word: string): string {

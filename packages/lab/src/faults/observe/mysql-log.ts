@@ -21,14 +21,17 @@ export async function watchMysql(server: Mariadb, during: () => Promise<unknown>
     await server.root('SET GLOBAL general_log = 0');
   }
   const rows = await server.root(
-    'SELECT CONVERT(user_host USING utf8mb4) AS who, CONVERT(argument USING utf8mb4) AS said FROM mysql.general_log',
+    'SELECT CONVERT(user_host USING utf8mb4) AS userHost, CONVERT(argument USING utf8mb4) AS sqlText FROM mysql.general_log',
   );
-  return rows.flatMap(({ who, said }) => toStatement(String(who ?? ''), String(said ?? '')));
+  const statements = rows.map(({ userHost, sqlText }) => toStatement(String(userHost ?? ''), String(sqlText ?? '')));
+  return statements.filter((statement) => statement !== undefined);
 }
 
-/** Parses a `user_host` value such as `name[name] @  [127.0.1.2]`. During a login, the account appears only in the brackets. */
-function toStatement(userHost: string, said: string): Statement[] {
-  const match = /^(.*)\[(.*)\] @ .*\[(.*)\]/.exec(userHost);
-  const [, , account, host] = match ?? [];
-  return account === undefined || host === undefined ? [] : [{ account, host, sql: said }];
+/**
+ * Converts a row of the log, or returns undefined if `userHost` does not look like `ACCOUNT[ACCOUNT] @  [127.0.1.2]`. The account is read
+ * from the first brackets, because during a login it appears only there.
+ */
+function toStatement(userHost: string, sql: string): Statement | undefined {
+  const { account, host } = /^.*\[(?<account>.*)\] @ .*\[(?<host>.*)\]/.exec(userHost)?.groups ?? {};
+  return account === undefined || host === undefined ? undefined : { account, host, sql };
 }

@@ -1,21 +1,23 @@
 import { rm } from 'node:fs/promises';
-import type { Lab, Proof } from '../../lab.js';
+import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
+import type { FaultEvidence } from '../built-in-fault.js';
 import { mysqlAccountsUsedBy, sqliteFile } from './database.js';
 import { fileExists } from './files.js';
 
 /** Proves that a node uses SQLite: it sends nothing to MySQL during a token lookup, and its database file exists. */
-export async function proveUsesSqlite(lab: Lab, node: LabNode): Promise<Proof> {
+export async function proveUsesSqlite(lab: Lab, node: LabNode): Promise<FaultEvidence> {
   const accounts = await mysqlAccountsUsedBy(lab, node);
   const hasFile = await fileExists(sqliteFile(node));
   return {
-    inForce: accounts.length === 0 && hasFile,
-    seen: `${node.spec.id}: MySQL ${accounts.length === 0 ? 'logs no statement from it' : `logs it as ${accounts.join(', ')}`}; aisbf.db ${hasFile ? 'is' : 'is not'} in its HOME`,
+    isActive: accounts.length === 0 && hasFile,
+    observed: `${node.spec.id}: MySQL ${accounts.length === 0 ? 'logs no statement from it' : `logs it as ${accounts.join(', ')}`}; aisbf.db ${hasFile ? 'is' : 'is not'} in its HOME`,
   };
 }
 
 /** Deletes a node's SQLite file with its log and lock files. The node must have stopped using it. */
 export async function deleteSqliteFile(node: LabNode): Promise<void> {
   const file = sqliteFile(node);
-  await Promise.all(['', '-wal', '-shm', '.lock'].map((suffix) => rm(`${file}${suffix}`, { force: true, recursive: true })));
+  const paths = [file, `${file}-wal`, `${file}-shm`, `${file}.lock`];
+  await Promise.all(paths.map((path) => rm(path, { force: true, recursive: true })));
 }

@@ -7,6 +7,8 @@ import type { Lab } from '../../lab.js';
 export async function readRedisCounter(lab: Lab, section: 'commandstats' | 'errorstats', name: string): Promise<number> {
   const info = String(await lab.redis.command('INFO', section));
   const prefix = section === 'commandstats' ? 'cmdstat' : 'errorstat';
+  // A line looks like `cmdstat_flushdb:calls=3,usec=12` or `errorstat_OOM:count=3`. It is missing while the counter is 0.
   const line = info.split(/\r?\n/).find((text) => text.startsWith(`${prefix}_${name}:`));
-  return Number(/(?:calls|count)=(\d+)/.exec(line ?? '')?.[1] ?? 0);
+  const count = line?.match(/(?:calls|count)=(\d+)/)?.[1];
+  return Number(count ?? 0);
 }

@@ -21,8 +21,9 @@ export async function watchRedis(endpoint: Endpoint, during: () => Promise<unkno
   try {
     const lines = linesOf(socket);
     socket.write('MONITOR\r\n');
-    const { value: first } = await lines.next().catch((cause: unknown) => Promise.reject(toWatchError(cause)));
-    if (first !== '+OK') throw toWatchError(first ?? 'it closed the connection');
+    const { value: firstLine } = await lines.next().catch((cause: unknown) => Promise.reject(toWatchError(cause)));
+    if (firstLine !== '+OK') throw toWatchError(firstLine ?? 'it closed the connection');
+    // A failure becomes a value here, so that it is no unhandled rejection while `during` runs. It is thrown below.
     const collecting = commandsUntil(endMarker, lines).catch((cause: unknown) => toWatchError(cause));
     await during();
     await sendEndMarker(endpoint, endMarker);
@@ -44,6 +45,7 @@ async function* linesOf(socket: Socket): AsyncGenerator<string, undefined> {
   return undefined;
 }
 
+/** Collects commands until one has `endMarker` as its key. */
 async function commandsUntil(endMarker: string, lines: AsyncIterable<string>): Promise<readonly RedisCommand[]> {
   const commands: RedisCommand[] = [];
   for await (const line of lines) {
@@ -67,9 +69,8 @@ async function sendEndMarker(endpoint: Endpoint, key: string): Promise<void> {
 
 const WRITE_COMMANDS = ['SET', 'SETEX', 'PSETEX', 'SETNX'];
 
-/** Returns the response-cache keys that one host wrote. */
+/** Returns the response-cache keys that one host wrote. AISBF's keys for cached responses contain `endpoint:`. */
 export function responsesWritten(commands: readonly RedisCommand[], host: string): readonly string[] {
-  return commands
-    .filter((entry) => entry.host === host && WRITE_COMMANDS.includes(entry.command) && entry.key.includes('endpoint:'))
-    .map(({ key }) => key);
+  const writes = commands.filter((entry) => entry.host === host && WRITE_COMMANDS.includes(entry.command));
+  return writes.map(({ key }) => key).filter((key) => key.includes('endpoint:'));
 }

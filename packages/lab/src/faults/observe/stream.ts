@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'undici';
 import type { Lab } from '../../lab.js';
+import { labGlobalToken } from '../lab-access.js';
 
 const TIMEOUT_MS = 10_000;
 
@@ -20,7 +21,7 @@ export async function streamFrom(lab: Lab, url: string): Promise<readonly string
       method: 'POST',
       headers: {
         'content-type': 'application/json',
-        authorization: `Bearer ${lab.internals.secrets.own}`,
+        authorization: `Bearer ${labGlobalToken(lab)}`,
       },
       body: JSON.stringify({ model: streamedModel(lab), stream: true, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] }),
     });

@@ -42,6 +42,6 @@ it.each<Row>([
   ['the fault as a warning', 'missed', [down], 0],
   ['the fault and something else', 'accused', [down, other], 1],
 ])('in a pair, %s is %s', (_, result, findings, exitCode) => {
-  const fault = expectedFinding(null, 'cache', 'infrastructure', suspect.store('redis'));
+  const fault = expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] });
   expect(judgeVariation({ findings, exitCode }, { says: 'named' }, fault)).toBe(result);
 });

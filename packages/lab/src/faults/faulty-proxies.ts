@@ -1,0 +1,74 @@
+import type { Lab } from '../lab.js';
+import { type Edge, type EdgeBehaviour, startEdge } from '../net/edge.js';
+import type { Endpoint } from '../net/endpoint.js';
+import { onLabStop } from './lab-access.js';
+
+// With these helpers, faults put a misbehaving HTTP proxy (type `Edge`) in front of the balancer or a node, and remove it again.
+// An `EdgeBehaviour` says how the proxy misbehaves, e.g. by delaying or rejecting requests.
+
+function endpointOf(url: string): Endpoint {
+  const { hostname, port } = new URL(url);
+  return { host: hostname, port: Number(port) };
+}
+
+/** Starts a proxy that is closed when the lab stops. Otherwise a fault that is never reverted would keep this process alive. */
+async function startProxy(lab: Lab, upstream: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
+  const proxy = await startEdge(upstream, behaviour);
+  onLabStop(lab, () => void proxy.close());
+  return proxy;
+}
+
+/** The key under which the edit of the cluster file is stored (`put`), so that it can be undone (`drop`). */
+const EDIT_KEY = 'edge-before-balancer';
+
+/**
+ * Starts a proxy in front of the balancer and writes its URL into the cluster file as the balancer's (`entry.url`), so that clients use it.
+ */
+export async function addBalancerProxy(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
+  const proxy = await startProxy(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
+  lab.internals.cluster.put(EDIT_KEY, (clusterFile) => ({ ...clusterFile, entry: { ...clusterFile.entry, url: proxy.url } }));
+  return proxy;
+}
+
+export async function removeBalancerProxy(lab: Lab, proxy: Edge | undefined): Promise<void> {
+  lab.internals.cluster.drop(EDIT_KEY);
+  await proxy?.close();
+}
+
+/**
+ * Starts a proxy in front of a node's own port, and redirects the node's incoming TCP links (`wires`) from clients and the balancer to it.
+ */
+export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: EdgeBehaviour): Promise<Edge> {
+  const { own: nodeEndpoint, wires } = lab.node(nodeId);
+  const proxy = await startProxy(lab, nodeEndpoint, behaviour);
+  wires.client.retarget(proxy.endpoint);
+  wires.balancer.retarget(proxy.endpoint);
+  return proxy;
+}
+
+export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: Edge | undefined): Promise<void> {
+  const { own: nodeEndpoint, wires } = lab.node(nodeId);
+  wires.client.retarget(nodeEndpoint);
+  wires.balancer.retarget(nodeEndpoint);
+  await proxy?.close();
+}
+
+/** The proxies in front of the balancer and of every node. */
+export interface ClusterProxies {
+  readonly nodes: ReadonlyMap<string, Edge>;
+  readonly balancer: Edge;
+}
+
+const nodeIds = (lab: Lab): readonly string[] => lab.nodes.map((labNode) => labNode.spec.id);
+
+/** Starts a proxy in front of the balancer and of every node. */
+export async function addProxiesEverywhere(lab: Lab, behaviour: EdgeBehaviour): Promise<ClusterProxies> {
+  const balancer = await addBalancerProxy(lab, behaviour);
+  const nodeEntries = await Promise.all(nodeIds(lab).map(async (id) => [id, await addNodeProxy(lab, id, behaviour)] as const));
+  return { balancer, nodes: new Map(nodeEntries) };
+}
+
+export async function removeProxiesEverywhere(lab: Lab, proxies: ClusterProxies | undefined): Promise<void> {
+  await removeBalancerProxy(lab, proxies?.balancer);
+  await Promise.all(nodeIds(lab).map((id) => removeNodeProxy(lab, id, proxies?.nodes.get(id))));
+}
