@@ -11,16 +11,17 @@ export interface PlanDocument {
   readonly contract: string;
   /** True if the contract or the release is only detected when the run starts, so that the real plan may differ. */
   readonly assumed: boolean;
+  /** The side effects that the run is permitted to have. */
   readonly allow: readonly Allowance[];
-  /** The planned test cases, each with the most requests and completions that it can need. */
+  /** The planned test cases, each with the most requests and chat completions that it can need. */
   readonly cells: readonly {
     readonly id: CaseId;
     readonly check: string;
-    /** The name of the spec that the test case belongs to. */
+    /** The name of the spec (a test that the user wrote in YAML) that the test case belongs to. */
     readonly spec?: string;
     readonly requests: number;
     readonly completions: number;
-    /** Its share of the estimate. A request that several test cases share is counted for the first. */
+    /** What this test case adds to the run's `usual` estimate. A request that several test cases share is counted for the first of them. */
     readonly usual: { readonly requests: number; readonly completions: number };
   }[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
@@ -34,10 +35,13 @@ export interface PlanDocument {
   readonly completionsForAll?: number;
   /** The HTTP proxy that would be used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;
-  /** Routes whose members no declared identity may read. To protect their providers, one trial request (the sentinel) goes to one node first. */
+  /**
+   * Routes whose providers are unknown, because no token in the cluster file may list them. To protect those providers, the run first sends one
+   * trial request (the sentinel) to one node.
+   */
   readonly sentinelFirst: {
     readonly routes: readonly string[];
-    /** Whether the run can detect that a member failed even if the response is 200. */
+    /** Whether the run can detect that a provider failed, even if the route fell back to another provider and returned 200. */
     readonly failoverShows: boolean;
   };
   /** One message for each check that could not be planned. */

@@ -8,6 +8,15 @@ import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
+// Renders a dry run as text. In the plan, `cells` are the test cases, and a spec is a test that the user wrote in YAML.
+
+const MIN_WIDTH = 60;
+const DEFAULT_WIDTH = 100;
+const MAX_WIDTH = 120;
+const CASE_COUNT_WIDTH = 14;
+/** Aligns the wrapped lines of a problem with the text after `  ! `. */
+const PROBLEM_INDENT = 4;
+
 /** Formats an amount with at most 6 decimals and no trailing zeros. */
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
@@ -15,8 +24,9 @@ const sum = (counts: readonly number[]): number => counts.reduce((total, count) 
 
 type PlannedCases = PlanDocument['cells'];
 
-const MAX_SPECS = 50;
+const MAX_LISTED_SPECS = 50;
 
+/** Formats what the test cases send to a healthy cluster: `12` for 12 requests, or `12 and 3` if there are also 3 completions. */
 function usualText(cases: PlannedCases): string {
   const completions = sum(cases.map(({ usual }) => usual.completions));
   return `${sum(cases.map(({ usual }) => usual.requests))}${completions === 0 ? '' : ` and ${completions}`}`;
@@ -28,7 +38,7 @@ function costText(cases: PlannedCases): string {
   const completionsText = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
   const boundText =
     requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${completionsText}; usually ${usualText(cases)}`;
-  return `${plural(cases.length, 'test case').padEnd(14)} ${boundText}`;
+  return `${plural(cases.length, 'test case').padEnd(CASE_COUNT_WIDTH)} ${boundText}`;
 }
 
 function checkLines({ cells }: PlanDocument): readonly string[] {
@@ -37,12 +47,12 @@ function checkLines({ cells }: PlanDocument): readonly string[] {
   return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
 }
 
-/** The name of a spec comes last, because it may be long. */
-function specLines({ cells }: PlanDocument, all: boolean): readonly string[] {
+/** Lists the cost of each spec. The name of the spec comes last in its line, because it may be long. */
+function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[] {
   const specCases = cells.filter(({ spec }) => spec !== undefined);
   const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
   if (specs.length === 0) return [];
-  const shown = all ? specs : specs.slice(0, MAX_SPECS);
+  const shown = showAll ? specs : specs.slice(0, MAX_LISTED_SPECS);
   const width = shown.reduce((widest, { cost }) => Math.max(widest, cost.length), 0);
   const overflowNote = shown.length === specs.length ? [] : [`  … and ${specs.length - shown.length} more; --all lists each`];
   return [
@@ -55,6 +65,7 @@ function specLines({ cells }: PlanDocument, all: boolean): readonly string[] {
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
   cells.map(({ id, requests, completions }) => `  ${id}  ${requests}${completions === 0 ? '' : ` + ${plural(completions, 'completion')}`}`);
 
+/** Explains how the run protects providers that it cannot list. `sentinelFirst` holds the routes that lead to such providers. */
 function unknownProvidersLine({ sentinelFirst: { routes, failoverShows } }: PlanDocument): readonly string[] {
   if (routes.length === 0) return [];
   const failoverNote = failoverShows ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
@@ -74,10 +85,10 @@ function budgetLine({ budget, worstCase }: PlanDocument): string {
     const limit = budget[name];
     return limit === undefined ? [] : [{ name, limit, needed: worstCase[name] ?? 0 }];
   });
-  const words = limits.map(({ name, limit }) => `${limit} ${name}`).join(', ');
+  const limitsText = limits.map(({ name, limit }) => `${limit} ${name}`).join(', ');
   const exceeded = limits.filter(({ limit, needed }) => needed > limit).map(({ name }) => name);
-  const tail = exceeded.length === 0 ? 'the plan fits' : `the plan may need more ${exceeded.join(' and ')}: the rest is skipped`;
-  return `budget: ${words}; ${tail}`;
+  const fitText = exceeded.length === 0 ? 'the plan fits' : `the plan may need more ${exceeded.join(' and ')}: the rest is skipped`;
+  return `budget: ${limitsText}; ${fitText}`;
 }
 
 const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly string[] =>
@@ -88,13 +99,14 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
 /** Renders the dry run (`--plan`) for a terminal: what a run would send, by check and in total. The text ends with a newline. */
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
-  const width = Math.min(120, Math.max(60, options.width ?? 100));
+  const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
   const { worstCase } = document;
   const cost = worstCase.cost === undefined ? '' : `, cost ${formatMoney(worstCase.cost)}`;
   const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
   const total = `${plural(document.cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
-  const assumed = document.assumed
+  // A contract is the expected behaviour of a range of AISBF releases.
+  const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;
   const allowed = document.allow.length === 0 ? 'reading only' : `reading, ${document.allow.join(', ')}`;
@@ -103,9 +115,9 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
     (options.all ? caseLines(document) : checkLines(document)).join('\n'),
     specLines(document, options.all === true).join('\n'),
     document.notApplicable.map(({ check, why }) => `  ${style.dim(`not applicable ${check}: ${why}`)}`).join('\n'),
-    document.problems.map((problem) => `  ${style.yellow('!')} ${wrap(problem, width, 4)}`).join('\n'),
+    document.problems.map((problem) => `  ${style.yellow('!')} ${wrap(problem, width, PROBLEM_INDENT)}`).join('\n'),
     [
-      assumed,
+      contractLine,
       `allowed: ${allowed}`,
       budgetLine(document),
       ...identityBudgetLine(document),
@@ -114,7 +126,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       ...repeatsLine(document),
       'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation. Nothing was sent.',
     ]
-      .map((line) => wrap(line, width, 0))
+      .map((line) => wrap(line, width))
       .join('\n'),
   ];
   return terminalText(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);

@@ -20,7 +20,7 @@ export interface Progress {
   finding(finding: Finding): void;
   /** Announces that a request to these components has had no response for `seconds`. */
   waiting(components: readonly string[], seconds: number): void;
-  /** Shows on the moving line what the run is waiting for. */
+  /** Shows what the run is waiting for on the status line, which is the last line of the terminal and is overwritten in place. */
   pending(descriptions: readonly string[]): void;
   /** Writes a permanent line. */
   note(text: string): void;
@@ -32,25 +32,30 @@ export interface Progress {
 
 const CLEAR_LINE = '\r\u001b[2K';
 const CLEAR_LINE_ABOVE = '\u001b[1A\u001b[2K';
-/** Lines that scroll off a terminal cannot be cleared. */
-const MAX_EARLY_LINES = 10;
+/** The number of temporary lines is limited, because lines that scroll off a terminal cannot be cleared. */
+const MAX_TEMPORARY_LINES = 10;
 const MAX_NAMES = 4;
+const DEFAULT_COLUMNS = 80;
 
 function listNames(names: readonly string[]): string {
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
   return `${names.slice(0, MAX_NAMES).join(', ')}${more}`;
 }
 
-function earlyFindingText({ title, severity, evidence: { inside } }: Finding): string {
-  const counts = inside.failed === 0 ? '' : `, ${inside.failed} of ${plural(inside.of, 'test')} failed`;
+function earlyFindingText({ title, severity, evidence }: Finding): string {
+  // `inside` counts the tests that involve the suspected component.
+  const { failed, of: total } = evidence.inside;
+  const counts = failed === 0 ? '' : `, ${failed} of ${plural(total, 'test')} failed`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
 }
 
 /** Returns the store that refused a probe's connection. This is announced at once, because its finding may have to wait for nodes to time out. */
-function refusingStoreOf({ question, outcome }: Observation): string | undefined {
-  if (outcome.kind !== 'unanswered' || !outcome.message.includes('ECONNREFUSED') || outcome.class !== 'store-refused') return undefined;
-  if (question.kind === 'redis') return 'Redis';
-  return question.kind === 'sql' ? 'MySQL' : undefined;
+function refusingStoreOf({ question: request, outcome }: Observation): string | undefined {
+  if (outcome.kind !== 'unanswered') return undefined;
+  const wasRefused = outcome.message.includes('ECONNREFUSED') && outcome.class === 'store-refused';
+  if (!wasRefused) return undefined;
+  if (request.kind === 'redis') return 'Redis';
+  return request.kind === 'sql' ? 'MySQL' : undefined;
 }
 
 export interface MovingLine {
@@ -61,7 +66,9 @@ export interface MovingLine {
 /** Creates a status line that is overwritten in place. It writes nothing unless `out` is a terminal. */
 export function movingLine(out: ProgressStream): MovingLine {
   const write = (text: string): void => {
-    if (out.isTTY === true) out.write(`${CLEAR_LINE}${terminalText(text).slice(0, (out.columns || 80) - 1)}`);
+    if (out.isTTY !== true) return;
+    const maxLength = (out.columns || DEFAULT_COLUMNS) - 1;
+    out.write(`${CLEAR_LINE}${terminalText(text).slice(0, maxLength)}`);
   };
   return { show: write, clear: () => write('') };
 }
@@ -72,19 +79,19 @@ export function createProgress(out: ProgressStream): Progress {
   let completions = 0;
   const { show, clear } = movingLine(out);
   const announcedFindings: Finding[] = [];
-  let earlyLines = 0;
+  let temporaryLines = 0;
   const note = (text: string): void => {
     clear();
     out.write(terminalText(`${text}\n`));
-    earlyLines = 0;
+    temporaryLines = 0;
   };
   // On a terminal an announcement is temporary, and `done` erases it. In a log it is permanent.
   const announce = (text: string): void => {
     if (out.isTTY !== true) note(oneLine(text));
-    else if (earlyLines < MAX_EARLY_LINES) {
+    else if (temporaryLines < MAX_TEMPORARY_LINES) {
       show(oneLine(text));
       out.write('\n');
-      earlyLines += 1;
+      temporaryLines += 1;
     }
   };
   let lastTarget = '';
@@ -101,10 +108,13 @@ export function createProgress(out: ProgressStream): Progress {
       announce(`seen: ${store} refused a connection`);
     }
     const { question: request, outcome } = observation;
+    // A withheld probe was never sent.
     if (outcome.kind === 'withheld' || out.isTTY !== true) return;
     sent += 1;
     if (request.kind === 'http' && request.chat !== undefined) completions += 1;
-    lastTarget = request.factors.node ?? request.factors.entry ?? request.kind;
+    // `entry` says whether a request goes directly to a node or through the balancer.
+    const { node, entry } = request.factors;
+    lastTarget = node ?? entry ?? request.kind;
     showStatus();
   };
   return {
@@ -127,18 +137,20 @@ export function createProgress(out: ProgressStream): Progress {
     },
     event(event) {
       if (event.type === 'planned') {
+        const { cells: testCases } = event;
         const { requests, completions: maxCompletions } = event.worstCase;
         note(
-          `${plural(event.cells.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(maxCompletions, 'completion')}`,
+          `${plural(testCases.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(maxCompletions, 'completion')}`,
         );
       } else if (event.type === 'contract-decided') {
+        // The message says which AISBF release the run expects, and why.
         note(event.why);
       } else if (event.type === 'observed') onObservation(event.observation);
     },
     done() {
       clear();
-      if (earlyLines > 0) out.write(CLEAR_LINE_ABOVE.repeat(earlyLines));
-      earlyLines = 0;
+      if (temporaryLines > 0) out.write(CLEAR_LINE_ABOVE.repeat(temporaryLines));
+      temporaryLines = 0;
     },
   };
 }

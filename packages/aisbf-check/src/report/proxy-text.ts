@@ -10,14 +10,14 @@ export interface ProxyDocument {
   readonly places: { readonly [place: string]: string | null };
 }
 
-/** Builds the `proxy` field of the document. Returns undefined if no proxy is declared. */
+/** Builds the `proxy` field of the JSON report. Returns undefined if no proxy is declared. */
 export function proxyDocument(cluster: Cluster): ProxyDocument | undefined {
   if (cluster.proxy === undefined) return undefined;
   const { by, source } = cluster.proxy;
   return {
     declaredBy: by === 'file' ? 'cluster file' : '--proxy',
     source,
-    places: Object.fromEntries(proxyUses(cluster).map(({ place, proxy }) => [place, proxy ?? null])),
+    places: Object.fromEntries(proxyUses(cluster).map(({ place: target, proxy }) => [target, proxy ?? null])),
   };
 }
 
@@ -29,11 +29,12 @@ function listTargets(targets: readonly string[]): string {
 }
 
 /** Describes which proxy is used for which targets, such as `http://proxy:3128 (cluster file) for n1, n2; directly: n3`. It has no credentials. */
-export function proxyText({ declaredBy, source, places }: ProxyDocument): string {
-  const entries = Object.entries(places);
+export function proxyText({ declaredBy, source, places: proxyByTarget }: ProxyDocument): string {
+  const entries = Object.entries(proxyByTarget);
   const targetsOf = (proxyUrl: string | null): string[] => entries.filter(([, url]) => url === proxyUrl).map(([target]) => target);
-  const urls = [...new Set(entries.flatMap(([, url]) => url ?? []))];
+  const urls = [...new Set(Object.values(proxyByTarget).filter((url) => url !== null))];
   const direct = targetsOf(null);
+  // With proxy variables, the origin reads `--proxy env` or `cluster file, env`.
   const envSuffix = declaredBy === '--proxy' ? ' env' : ', env';
   const origin = `${declaredBy}${source === 'env' ? envSuffix : ''}`;
   if (urls.length === 0) return `the declared proxy (${origin}) applies to no target; directly: ${listTargets(direct)}`;

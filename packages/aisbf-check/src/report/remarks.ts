@@ -9,34 +9,36 @@ import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from './words.js';
 
-/** The most kinds of failed probes that one remark lists. */
+/** A remark lists at most this many kinds of failure. */
 const MAX_KINDS = 2;
 
-function describeFailure({ question, outcome }: Observation): string {
-  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${readResponse(question, outcome).status}`;
-  if (!('to' in question)) return `${result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
-  const target = destinationName(question.to);
-  if (question.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
-  const { provider } = question.factors;
-  if (question.chat === undefined) return `${result} for ${question.method} ${question.path.split('?')[0]} on ${target}`;
+/** Describes the kind of a probe's failure, such as `HTTP 502 for GET /health on aisbf-1`. */
+function describeFailure({ question: request, outcome }: Observation): string {
+  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${readResponse(request, outcome).status}`;
+  // Only requests to the stores have no destination.
+  if (!('to' in request)) return `${result} from ${request.kind === 'redis' ? 'Redis' : 'MySQL'}`;
+  const target = destinationName(request.to);
+  if (request.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
+  const { provider } = request.factors;
+  if (request.chat === undefined) return `${result} for ${request.method} ${request.path.split('?')[0]} on ${target}`;
   return `${result} for a chat${provider === undefined ? '' : ` over ${provider}`} on ${target}`;
 }
 
 function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   if (failures.length === 0) return [];
-  const kinds = [...groupedBy(failures, describeFailure)].toSorted(
-    ([a, first], [b, second]) => second.length - first.length || a.localeCompare(b),
-  );
-  const shown = kinds.slice(0, MAX_KINDS).map(([kind, { length }]) => `${length} x ${kind}`);
-  return [
-    `${plural(failures.length, 'probe')} failed outside any finding: ${[...shown, ...(kinds.length > MAX_KINDS ? ['and others'] : [])].join(', ')}`,
-  ];
+  const kinds = [...groupedBy(failures, describeFailure)].map(([description, probes]) => ({ description, count: probes.length }));
+  const commonestFirst = kinds.toSorted((a, b) => b.count - a.count || a.description.localeCompare(b.description));
+  const listed = commonestFirst.slice(0, MAX_KINDS).map(({ description, count }) => `${count} x ${description}`);
+  if (kinds.length > MAX_KINDS) listed.push('and others');
+  return [`${plural(failures.length, 'probe')} failed outside any finding: ${listed.join(', ')}`];
 }
 
+/** Mentions each provider whose slow chats block a node, unless a finding already suspects that provider. */
 function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
-  const suspects = findings.flatMap(({ culprits }) => culprits.flatMap(({ factor, level }) => (factor === 'provider' ? level : [])));
+  const suspects = findings.flatMap(({ culprits }) => culprits).map(({ factor, level }) => ({ kind: factor, name: level }));
+  const suspectedProviders = suspects.filter(({ kind }) => kind === 'provider').map(({ name }) => name);
   return blockingProviders(view)
-    .filter(({ provider }) => !suspects.includes(provider))
+    .filter(({ provider }) => !suspectedProviders.includes(provider))
     .map(({ provider, calls }) => {
       const seconds = Math.round(Math.min(...calls.map(({ durationMs }) => durationMs)) / 1000);
       return `chats over ${provider} take ${seconds} s or more, and a node serves no other request meanwhile`;

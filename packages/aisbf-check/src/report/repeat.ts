@@ -6,9 +6,13 @@ import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-reque
 import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
-/** Returns the cluster as seen from the test case's vantage point, because each vantage point has its own addresses. */
-const clusterOf = ({ cell }: JudgedCase, view: RunView): Cluster =>
-  (view.vantages?.find(({ vantage }) => vantage === cell.vantage) ?? view).ctx.cluster;
+// Builds the shell command with which a user can repeat a test case. A `JudgedCase` is a test case (`cell`) together with its result (`verdict`).
+
+/** Returns the cluster with the addresses that the test case used. A merged run was made from several machines (vantages), each with its own addresses. */
+function clusterOf({ cell: testCase }: JudgedCase, view: RunView): Cluster {
+  const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === testCase.vantage);
+  return (viewOfVantage ?? view).ctx.cluster;
+}
 
 function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): string | undefined {
   const cluster = clusterOf(judged, view);
@@ -21,26 +25,33 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
       return redisCommandOf(request, cluster);
     case 'tls':
       return opensslCommandOf(request, cluster);
-    // A bracket and a convergence consist of several requests. The command repeats one that went to the test case's target.
+    // A bracket probe reads a store before and after some requests (its stimuli). The command repeats one of those requests.
     case 'bracket': {
       const stimulus = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
       return stimulus === undefined ? undefined : curlOf(stimulus, cluster);
     }
+    // A convergence probe makes changes, and its watchers poll until each change is visible. The command repeats one of the polls.
     case 'convergence': {
-      const sent = request.changes.flatMap(({ watchers }) => watchers.map(({ ask: send }) => send)).filter((step) => step.kind === 'http');
+      const watchers = request.changes.flatMap((change) => change.watchers);
+      const sent = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
       const toTarget = sent.find((step) => goesToTargetOf(step, judged));
       return toTarget === undefined ? undefined : curlOf(toTarget, cluster);
     }
   }
 }
 
-const goesToTargetOf = ({ to }: HttpRequest | TlsRequest, { cell }: JudgedCase): boolean =>
-  cell.entry === 'balancer' ? to.kind === 'balancer' : to.kind === 'node' && to.id === cell.node;
+/** Whether a request goes to the node or balancer that the test case is about. */
+function goesToTargetOf({ to }: HttpRequest | TlsRequest, { cell: testCase }: JudgedCase): boolean {
+  if (testCase.entry === 'balancer') return to.kind === 'balancer';
+  return to.kind === 'node' && to.id === testCase.node;
+}
 
-/** A lower rank is preferred: a request to the test case's target, then a composite probe, then any other request, then a store query. */
+/** A request with a lower rank is preferred. */
+const RANKS = { toTarget: 0, compositeProbe: 1, toOtherTarget: 2, storeQuery: 3 };
+
 const rank = (request: ProbeRequest, judged: JudgedCase): number => {
-  if (request.kind === 'http' || request.kind === 'tls') return goesToTargetOf(request, judged) ? 0 : 2;
-  return request.kind === 'bracket' || request.kind === 'convergence' ? 1 : 3;
+  if (request.kind === 'http' || request.kind === 'tls') return goesToTargetOf(request, judged) ? RANKS.toTarget : RANKS.toOtherTarget;
+  return request.kind === 'bracket' || request.kind === 'convergence' ? RANKS.compositeProbe : RANKS.storeQuery;
 };
 
 /**
@@ -48,9 +59,11 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
  * the test case sent nothing.
  */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
-  const requests = judged.verdict.evidence.flatMap((key) => view.seen.get(key)?.question ?? []);
-  // The sort is stable, so the deciding request stays first among those of equal rank.
-  // The requests of a spec are not sorted, because its failed step may have gone to a node other than the test's target.
+  const { seen: observationsByKey } = view;
+  const observations = judged.verdict.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
+  const requests = observations.map(({ question: request }) => request);
+  // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal rank.
+  // A spec (a test that the user wrote in YAML) keeps its order, because its failed step may have gone to a node other than the test's target.
   const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of ordered) {
     const command = commandOf(request, judged, view);

@@ -1,6 +1,6 @@
 import type { Assessment } from './assessment.js';
 
-/** Where a report is written: a stream, the format's own service, a file relative to the working directory, or a URL. */
+/** Where a report is written. `service` means that the reporter's `send` delivers it. A file is relative to the working directory. */
 export type Destination = 'stdout' | 'stderr' | 'service' | { readonly file: string } | { readonly url: string };
 
 /** The options that affect how a report is rendered. */
@@ -10,7 +10,7 @@ export interface ReportContext {
   readonly width?: number | undefined;
   /** Lists every failed test case separately, with the command that repeats it. */
   readonly all: boolean;
-  /** The working directory, relative to the root of the repository in a GitHub job. Annotations name files from that root. */
+  /** The working directory, relative to the root of the repository. GitHub annotations need it, because their paths begin at that root. */
   readonly folderInRepository?: string | undefined;
   /** Additional HTML sections that another package provides for the HTML report. */
   readonly sections?: readonly string[];
@@ -26,6 +26,6 @@ export interface Reporter {
   readonly writesTo: Destination;
   /** Returns the full text, ending with a newline. It has no side effects, but may return a promise because some libraries do. */
   render(assessment: Assessment, context: ReportContext): string | Promise<string>;
-  /** Sends the report to the format's service, and returns a message about what was sent. Throws if that fails. */
+  /** Sends the report to an outside service, such as an OpenTelemetry collector. Returns a message about what was sent, or throws. */
   send?(assessment: Assessment): Promise<string>;
 }

@@ -8,7 +8,9 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { isNarrowed } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 
-/** The requests that a run sent through one entry: directly to the nodes, or through the balancer. */
+// Finds the kinds of request that a run never sent, so that the report can list them as not covered.
+
+/** The requests that a run sent through one entry. An entry is a way into the cluster: directly to the nodes, or through the balancer. */
 interface Traffic {
   readonly view: RunView;
   readonly entry: 'direct' | 'balancer';
@@ -17,11 +19,12 @@ interface Traffic {
 
 /** A kind of request that applications send and that a proxy may treat differently, such as a stream or a large body. */
 interface RequestForm {
+  /** The name of this kind of request in the report. */
   readonly area: string;
   readonly isTested: (traffic: Traffic) => boolean;
-  /** Returns false if a wider gap is already reported, such as no chats at all or no database. */
+  /** Returns false if the report need not mention this kind, because it already says that no chat or no database was tested. */
   readonly applies?: (traffic: Traffic) => boolean;
-  /** Returns the cluster file setting that is missing for this test, if any. */
+  /** Returns the name of the setting that the cluster file lacks to test this kind, or false if no setting is missing. */
   readonly lacks?: (view: RunView) => DeclarationName | false;
 }
 
@@ -32,30 +35,34 @@ const anySent =
 const hasChats = anySent(({ chat }) => chat !== undefined);
 
 const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
-  ctx.cluster.routes.flatMap(({ id, expect }) => (expect.prompt === undefined ? [] : id));
+  ctx.cluster.routes.filter(({ expect }) => expect.prompt !== undefined).map(({ id }) => id);
 
 /** Whether a route with a user-defined prompt was evaluated through this entry. */
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
-  return casesOf(view, 'route-matrix').some(
-    (testCase) => testCase.cell.entry === entry && routes.has(testCase.cell.route) && judged(testCase),
-  );
+  const casesWithResult = casesOf(view, 'route-matrix').filter((testCase) => judged(testCase));
+  return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
 }
 
-/** Whether usage rows were counted. For the balancer, a bracket probe counts them around one chat. Direct chats may be counted before and after all of them. */
+/**
+ * Whether the run counted the usage rows that chats through this entry add to MySQL. A `bracket` probe reads the count `before` and after it
+ * sends its chats (`stimuli`). Direct chats may also be counted with separate SQL requests.
+ */
 const countsUsage = ({ view, entry }: Traffic): boolean =>
   view.record.observations.some(({ question: request, outcome }) => {
     if (outcome.kind !== 'answered') return false;
     const isThroughBalancer = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
     const reads = request.kind === 'bracket' ? request.before : [request];
-    return isThroughBalancer === (entry === 'balancer') && reads.some((read) => read.kind === 'sql' && isUsageCount(read));
+    const isCount = reads.some((read) => read.kind === 'sql' && isUsageCount(read));
+    const countedEntry = isThroughBalancer ? 'balancer' : 'direct';
+    return isCount && countedEntry === entry;
   });
 
 const REQUEST_FORMS: readonly RequestForm[] = [
   {
     area: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
-    applies: ({ view }) => casesOf(view, 'request-size').some(({ verdict }) => !isUndeclared(verdict)),
+    applies: ({ view }) => casesOf(view, 'request-size').some(({ verdict: result }) => !isUndeclared(result)),
   },
   {
     area: 'long responses',
@@ -88,9 +95,10 @@ const REQUEST_FORMS: readonly RequestForm[] = [
 const ENTRY_LABELS = { direct: 'on the nodes', balancer: 'through the balancer' } as const;
 
 function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
-  const sent = view.record.observations.flatMap(({ question: request, outcome }) =>
-    request.kind === 'http' && request.factors.entry === entry && outcome.kind !== 'withheld' ? request : [],
-  );
+  // A withheld probe was never sent.
+  const requests = view.record.observations.filter(({ outcome }) => outcome.kind !== 'withheld').map(({ question: request }) => request);
+  const httpRequests = requests.filter((request) => request.kind === 'http');
+  const sent = httpRequests.filter(({ factors: labels }) => labels.entry === entry);
   return { view, entry, sent };
 }
 
@@ -102,8 +110,12 @@ export function untestedForms(view: RunView): readonly NotCovered[] {
     const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));
     const [first] = untested;
     if (first === undefined) return [];
-    const name = lacks?.(view);
-    const { key, example } = name ? DECLARATIONS[name] : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
-    return { area: untested.length === usedEntries.length ? area : `${area} ${ENTRY_LABELS[first.entry]}`, declare: key, example };
+    const missingSetting = lacks?.(view);
+    // The report shows `key` as the reason for the gap, and `example` as the way to close it.
+    const { key, example } = missingSetting
+      ? DECLARATIONS[missingSetting]
+      : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
+    const isUntestedEverywhere = untested.length === usedEntries.length;
+    return { area: isUntestedEverywhere ? area : `${area} ${ENTRY_LABELS[first.entry]}`, declare: key, example };
   });
 }

@@ -29,11 +29,12 @@ function findingLines(finding: Document['findings'][number]): readonly string[] 
   ];
 }
 
-function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
+/** Returns the last line, with the versions and the exit code. The contract is the expected behaviour of the detected AISBF release. */
+function versionsLine({ record: { started, decided: detected } }: RunView, document: Document): string {
   const parts = [
     `aisbf-check ${started.tool}`,
     `contract ${document.contract}`,
-    `release ${decided?.release ?? 'unknown'}`,
+    `release ${detected?.release ?? 'unknown'}`,
     started.at,
     ...(document.proxy === undefined ? [] : [`proxy ${proxyText(document.proxy)}`]),
     `exit code ${document.exitCode}`,
@@ -43,7 +44,7 @@ function versionsLine({ record: { started, decided } }: RunView, document: Docum
 
 /**
  * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other findings, and the versions.
- * Like the document that it is made from, it contains no secrets.
+ * It contains no secrets, because `document` (the JSON report) has none.
  */
 export function renderShort(view: RunView, document: Document): string {
   const [first, ...others] = document.findings.filter(({ waived }) => waived === null);
@@ -52,9 +53,10 @@ export function renderShort(view: RunView, document: Document): string {
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
   const details = first === undefined ? [] : findingLines(first);
   const reproduce = first && reproduceCommand(first, document.record);
-  const record = document.record === null ? [] : [reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`];
-  const footer = [...record, versionsLine(view, document)];
+  const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
+  const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
   const freeLines = MAX_LINES - header.length - details.length - footer.length;
+  // If the other findings do not all fit, one line is kept free to count the rest.
   const listed = others.length <= freeLines ? others : others.slice(0, freeLines - 1);
   const hidden = others.length - listed.length;
   const lines = [
@@ -64,6 +66,7 @@ export function renderShort(view: RunView, document: Document): string {
     ...(hidden === 0 ? [] : [`and ${plural(hidden, 'more finding')}`]),
     ...footer,
   ];
+  // If the run tested only one node, the first line gets a label that says so.
   const singleNode = singleNodeOf(view);
   if (singleNode !== undefined) lines[0] = `${lines[0]} [${singleNode.label}]`;
   return terminalText(`${lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n')}\n`);

@@ -2,22 +2,26 @@ import { probedNodes } from '../checks/core/nodes.js';
 import { httpResponseOf } from '../contracts/http-response.js';
 import type { RunView } from '../judge/run-view.js';
 
+/** Matches the names of headers in which a balancer may name the server behind it, such as `x-upstream-addr`. */
 const UPSTREAM_HEADER_NAME = /(upstream|backend|served-by|node|pod)(-(addr|address|host|id|name|server))?$/;
 
-/** Finds a response header that names several upstreams, which reveals a balancer. Its values must repeat, or it could be a request id. */
+/** On average, each value of an upstream header must occur this often. A value that never repeats could be a request id. */
+const MIN_RESPONSES_PER_VALUE = 2;
+
+/** Finds a response header that names several upstreams, which reveals that the supposed node is a balancer. Chats are ignored. */
 function findUpstreamHeader({ record }: RunView): string | undefined {
-  const responses = record.observations.flatMap((observation) =>
-    observation.question.kind === 'http' && observation.question.to.kind === 'node' && observation.question.chat === undefined
-      ? (httpResponseOf(observation) ?? [])
-      : [],
-  );
+  const nodeProbes = record.observations.filter(({ question: request }) => {
+    const isToNode = request.kind === 'http' && request.to.kind === 'node';
+    return isToNode && request.chat === undefined;
+  });
+  const responses = nodeProbes.map((probe) => httpResponseOf(probe)).filter((response) => response !== undefined);
   const names = new Set(responses.flatMap(({ headers }) => Object.keys(headers)));
   return [...names]
     .filter((name) => UPSTREAM_HEADER_NAME.test(name))
     .find((name) => {
       const values = responses.flatMap(({ headers }) => headers[name] ?? []);
       const distinctCount = new Set(values).size;
-      return distinctCount > 1 && distinctCount * 2 <= values.length;
+      return distinctCount > 1 && distinctCount * MIN_RESPONSES_PER_VALUE <= values.length;
     });
 }
 
@@ -35,8 +39,9 @@ export function singleNodeOf(view: RunView): SingleNode | undefined {
   if (node === undefined || second !== undefined) return undefined;
   if (cluster.nodes.length > 1) return { label: 'one node only', advice: 'The other nodes are drained, so no nodes were compared.' };
   const header = findUpstreamHeader(view);
-  const balancerEvidence =
-    node.url === cluster.entry?.url ? 'it has the address of entry' : header && `its header ${header} names several upstreams`;
+  const headerEvidence = header && `its header ${header} names several upstreams`;
+  // `entry` is the key of the cluster file that declares the balancer.
+  const balancerEvidence = node.url === cluster.entry?.url ? 'it has the address of entry' : headerEvidence;
   const fix = "list each node's own address under nodes:";
   return balancerEvidence === undefined
     ? { label: 'one node only', advice: `No nodes were compared. If ${node.id} is the balancer, ${fix}` }

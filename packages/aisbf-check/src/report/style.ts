@@ -6,7 +6,10 @@ import { forOthersText } from './terminal-text.js';
 /** The colour functions of a report. If colour is off, they add no escape sequences. */
 export type Style = ReturnType<typeof pc.createColors>;
 
-/** Creates the colour functions. They mark their escape sequences as trusted, so the finished text must be passed through `terminalText`. */
+/**
+ * Creates the colour functions. Each adds a marker to its escape sequences, to tell them from escape sequences in untrusted text. Pass the finished
+ * report through `terminalText`, which removes the markers and all unmarked sequences.
+ */
 export function styleOf(color: boolean): Style {
   const colors = pc.createColors(color);
   const { bold, dim, cyan, green, red, yellow } = colors;

@@ -13,31 +13,41 @@ import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
+// Renders the short notes and the footer of the text report. `Document` is the JSON report, and `view.cells` are the test cases with their results.
+
+const LABEL_WIDTH = 14;
+/** The text of a note begins after 2 spaces, the label and 1 more space. */
+const NOTE_INDENT = LABEL_WIDTH + 3;
+
+function renderNote(label: string, text: string, style: Style, width: number): string {
+  return `  ${style.dim(label.padEnd(LABEL_WIDTH))} ${wrap(text, width, NOTE_INDENT)}`;
+}
+
 /** Explains skipped tests that no setting or permission would enable. A failed run omits this, because its skips mostly result from the failure. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const skipped = view.cells.filter(
-    (testCase) => testCase.verdict.status === 'not-evaluated' && !needsAddition(testCase) && !isSpecCase(testCase),
-  );
-  const unreported = skipped.filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
-  const [check, ...others] = groupedBy(unreported, ({ cell }) => cell.check).keys();
+  const skipped = view.cells.filter(({ verdict: result }) => result.status === 'not-evaluated');
+  // Other sections cover the tests that need an added setting or permission, the user's own specs, and the inconclusive checks.
+  const unreported = skipped
+    .filter((testCase) => !needsAddition(testCase) && !isSpecCase(testCase))
+    .filter(({ cell: testCase }) => !inconclusive.some(({ check }) => check === testCase.check));
+  const [check, ...others] = groupedBy(unreported, ({ cell: testCase }) => testCase.check).keys();
   if (check === undefined) return '';
   const more = others.length === 0 ? '' : ` (also tests of ${others.join(', ')})`;
-  return `  ${style.dim('skipped'.padEnd(14))} ${wrap(`${check}: ${unreported[0]?.verdict.reason}${more}`, width, 17)}`;
+  return renderNote('skipped', `${check}: ${unreported[0]?.verdict.reason}${more}`, style, width);
 }
 
 /** Lists the checks that neither passed nor failed, with their reasons. */
 export function renderChecksWithoutResult({ checks }: Document, style: Style, width: number): string {
-  const lines = checks.flatMap(({ id, verdict, reason }) =>
-    reason === null ? [] : [`  ${style.dim(verdict.padEnd(14))} ${wrap(`${id}: ${reason}`, width, 17)}`],
-  );
-  return lines.join('\n');
+  const withoutResult = checks.filter(({ reason }) => reason !== null);
+  return withoutResult.map(({ id, verdict, reason }) => renderNote(verdict, `${id}: ${reason}`, style, width)).join('\n');
 }
 
-/** Names the HTTP proxy, because it may have affected the results below. */
+/** Names the HTTP proxy, because it may have affected the results. */
 export const renderProxy = ({ proxy }: Document, style: Style, width: number): string =>
-  proxy === undefined ? '' : `${style.dim('proxy')}  ${wrap(proxyText(proxy), width, 7)}`;
+  proxy === undefined ? '' : `${style.dim('proxy')}  ${wrap(proxyText(proxy), width, 'proxy  '.length)}`;
 
+/** Renders tables of how long each change took to become visible on the nodes. */
 export function renderConvergence(view: RunView, style: Style): string {
   const tables = convergenceOf(view).map(convergenceTable);
   return tables.map(({ title, columns, rows }) => `  ${style.bold(title)}\n${plainTable(columns, rows)}`).join('\n\n');
@@ -45,16 +55,19 @@ export function renderConvergence(view: RunView, style: Style): string {
 
 /** Mentions the test cases that passed only on a retry. They produce no finding, but the user should know about them. */
 export function renderFlaky(view: RunView, style: Style, width: number): string {
-  const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
+  const flaky = view.cells.filter(({ verdict: result }) => result.flaky === true);
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
-  return `  ${style.dim('flaky'.padEnd(14))} ${wrap(`${isSpecCase(first) ? specTestName(first.cell) : first.id}: ${first.verdict.reason}${more}`, width, 17)}`;
+  const name = isSpecCase(first) ? specTestName(first.cell) : first.id;
+  return renderNote('flaky', `${name}: ${first.verdict.reason}${more}`, style, width);
 }
 
+/** Lists the remarks, which are observations that are not findings and change no result. */
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>
-  remarks.map((remark) => `  ${style.dim('remark'.padEnd(14))} ${wrap(remark, width, 17)}`).join('\n');
+  remarks.map((remark) => renderNote('remark', remark, style, width)).join('\n');
 
+/** Lists the nodes that were not probed, because the cluster file marks them as drained. */
 export function renderDrained(view: RunView): string {
   const drained = view.ctx.cluster.nodes.flatMap(({ id, drain }) =>
     drain === undefined ? [] : [`${id} until ${drain.expires} (${drain.reason})`],
@@ -62,11 +75,12 @@ export function renderDrained(view: RunView): string {
   return drained.length === 0 ? '' : `  drained, not probed: ${drained.join(', ')}`;
 }
 
-/** Notes that the budget did not cover every identity on every node. Only a failed run needs this, because otherwise the headline says it. */
+/** Notes that the budget was too small to test every identity on every node. For a run that did not fail, the headline already says so. */
 export function renderIdentityGap({ verdict, coverage }: Document, style: Style, width: number): string {
   const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
   if (verdict !== 'fail' || gap === undefined) return '';
-  return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${gap.area}: ${gap.declare}; to test all, set ${gap.example}`, width, 17)}`;
+  const { area, declare: reason, example: setting } = gap;
+  return renderNote('not tested', `${area}: ${reason}; to test all, set ${setting}`, style, width);
 }
 
 export function renderFooter(view: RunView, document: Document): string {
@@ -74,8 +88,9 @@ export function renderFooter(view: RunView, document: Document): string {
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
   const { requests, completions } = spentBy(view.record);
   const spent = `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
-  const interruption =
-    ended?.interrupted === undefined ? '' : ` · ${ended.certain === undefined ? 'interrupted:' : 'ended'} ${ended.interrupted}`;
+  // `certain` is set if the run chose to stop early, at its first certain finding.
+  const stopWord = ended?.certain === undefined ? 'interrupted:' : 'ended';
+  const interruption = ended?.interrupted === undefined ? '' : ` · ${stopWord} ${ended.interrupted}`;
   const nodes = plural(started.cluster.nodes.length, 'node');
   const record = document.record === null ? '' : `\nrecord ${document.record}`;
   return `${document.cluster} · ${nodes} · contract ${document.contract} · ${spent}${interruption} · exit code ${document.exitCode}${record}`;
@@ -84,10 +99,10 @@ export function renderFooter(view: RunView, document: Document): string {
 /** Lists the errors of aisbf-check itself. They are shown whatever the result is. */
 export function renderProblems(view: RunView, style: Style, width: number): string {
   const problems = view.record.ended?.problems ?? [];
-  // The lines after the first are statements to paste, which a line break would change.
+  // Only the first line of a problem is wrapped. The other lines are statements for the user to paste, which a line break would change.
   const lines = problems.flatMap((problem) => {
     const [sentence = '', ...statements] = problem.split('\n');
-    return [`  ${style.yellow('!')} ${wrap(sentence, width, 4)}`, ...statements.map((statement) => `    ${statement}`)];
+    return [`  ${style.yellow('!')} ${wrap(sentence, width, '  ! '.length)}`, ...statements.map((statement) => `    ${statement}`)];
   });
   return lines.join('\n');
 }

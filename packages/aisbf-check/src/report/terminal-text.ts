@@ -1,5 +1,7 @@
 import { randomInt } from 'node:crypto';
 
+// Text from a cluster is untrusted, and may contain escape sequences. This file removes them from the output, but keeps our own colour codes.
+
 const ESCAPE = '\u001b';
 /**
  * A random prefix that marks our own colour codes, to distinguish them from escape sequences in untrusted text. It differs in each process, and consists
@@ -8,11 +10,12 @@ const ESCAPE = '\u001b';
 const TRUST_MARKER = `${randomInt(1000, 10_000)};${randomInt(1000, 10_000)};`;
 const TRUSTED_COLOUR = `${ESCAPE}\\[${TRUST_MARKER}\\d+m`;
 
-/**
- * Matches a trusted colour code (group 1), a control character other than a tab or line feed (ECMA-48, 5.2 and 5.3), or a mark that changes the direction
- * of text (Unicode Standard Annex 9, 2). Joiners are not matched, because names in some scripts need them.
- */
-const CONTROLS = new RegExp(`(${TRUSTED_COLOUR})|(?![\\n\\t])\\p{Cc}|[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069\\ufeff]`, 'gu');
+/** Matches a control character other than a tab or line feed (ECMA-48, 5.2 and 5.3). */
+const CONTROL_CHARACTER = '(?![\\n\\t])\\p{Cc}';
+/** Matches a mark that changes the direction of text (Unicode Standard Annex 9, 2). Joiners are left out, because names in some scripts need them. */
+const DIRECTION_MARK = '[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069\\ufeff]';
+/** Group 1 captures a trusted colour code, which is kept. Every other match is removed. */
+const CONTROLS = new RegExp(`(${TRUSTED_COLOUR})|${CONTROL_CHARACTER}|${DIRECTION_MARK}`, 'gu');
 
 const stripUntrustedControls = (text: string): string => text.replace(CONTROLS, (_, trusted: string | undefined) => trusted ?? '');
 
@@ -29,8 +32,9 @@ export const forOthersText =
   };
 
 /**
- * Makes text safe for a terminal or a CI log. Everything that is printed for people passes through it. It keeps only the colours of `styleOf`, and breaks
- * up workflow commands, which GitHub Actions would execute (https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands).
+ * Makes text safe for a terminal or a CI log. Everything that is printed for people passes through it. It keeps only our own colour codes.
+ * It also inserts a space into `::` at the start of a line and into `##[`, because GitHub Actions would execute those as workflow commands
+ * (https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands).
  */
 export const terminalText = (text: string): string =>
   removeMarkers(stripUntrustedControls(text))

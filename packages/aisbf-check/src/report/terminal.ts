@@ -29,6 +29,12 @@ import { truncationOf } from './truncation.js';
 import { LEGEND } from './words.js';
 import { wrap } from './wrap.js';
 
+// Assembles the default text report from its sections. By default it drops detail until the report fits on one screen.
+
+const MIN_WIDTH = 60;
+const DEFAULT_WIDTH = 100;
+const MAX_WIDTH = 120;
+
 export interface TerminalOptions {
   readonly color: boolean;
   /** The width of the terminal in columns, clamped to the range 60 to 120. The default is 100. */
@@ -37,9 +43,12 @@ export interface TerminalOptions {
   readonly all?: boolean | undefined;
 }
 
+/** Everything that the sections are rendered from. */
 interface Report {
   readonly view: RunView;
+  /** The JSON report. */
   readonly document: Document;
+  /** The settings and permissions that the user could add, so that the run tests more. */
   readonly additions: readonly Addition[];
   readonly style: Style;
   readonly width: number;
@@ -51,6 +60,7 @@ interface Detail {
   readonly full: number;
   /** The number of findings that are shown with more than their title. */
   readonly brief: number;
+  /** The number of rows in the grid, which is the table of checks by node. */
   readonly gridRows: number;
   /** The number of failed tests that are shown as examples. */
   readonly examples: number;
@@ -85,24 +95,34 @@ const HEADLINE_COLORS = {
   TRUNCATED: 'yellow',
 } as const;
 
+/** Joins the non-empty parts with line breaks. */
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
+/** Joins the non-empty parts with blank lines. */
 const blocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
+function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { style, width }: Report): string {
+  const paint = style[HEADLINE_COLORS[word]];
+  return `${paint(style.bold(word))}  ${wrap(text, width, `${word}  `.length)}`;
+}
+
 /** Renders the headline and the findings. If the record is truncated, the headline says that instead of the result. */
-function renderResult({ view, document, style, width }: Report, { full, brief }: Detail): string {
+function renderResult(report: Report, { full, brief }: Detail): string {
+  const { view, document, style, width } = report;
   const truncation = truncationOf(view);
-  const headline = truncation === undefined ? headlineOf(document, true) : ({ word: 'TRUNCATED', text: truncation } as const);
+  const omitsAdvice = true;
+  const headline = truncation === undefined ? headlineOf(document, omitsAdvice) : ({ word: 'TRUNCATED', text: truncation } as const);
+  // If the run tested only one node, the first line gets a label that says so. A failed run has no headline, so it begins with a finding.
   const singleNode = singleNodeOf(view);
   const label = singleNode === undefined || truncation !== undefined ? '' : `[${singleNode.label}] `;
-  const findings = document.findings
-    .toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null))
-    .map((finding, index) => (index === 0 && headline === undefined ? { ...finding, title: `${label}${finding.title}` } : finding));
+  const waivedLast = document.findings.toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null));
+  const findings = waivedLast.map((finding, index) => {
+    const isFirstLine = index === 0 && headline === undefined;
+    return isFirstLine ? { ...finding, title: `${label}${finding.title}` } : finding;
+  });
   // All findings have the same `reproduce` command, so it is shown only once.
   const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
   return blocks(
-    headline === undefined
-      ? ''
-      : `${style[HEADLINE_COLORS[headline.word]](style.bold(headline.word))}  ${wrap(`${label}${headline.text}`, width, headline.word.length + 2)}`,
+    headline === undefined ? '' : renderHeadline(headline.word, `${label}${headline.text}`, report),
     renderProxy(document, style, width),
     ...findings
       .slice(0, brief)
@@ -124,9 +144,10 @@ const renderNotes = ({ view, document, style, width }: Report): string =>
 
 function renderEnd({ view, document, additions, style, width }: Report): string {
   const singleNode = singleNodeOf(view);
-  const hasPassed = document.verdict === 'pass' && document.shard === undefined && document.truncated === undefined;
+  const isCompleteRun = document.shard === undefined && document.truncated === undefined;
+  const hasPassed = document.verdict === 'pass' && isCompleteRun;
   return lines(
-    singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 6)}`,
+    singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 'note  '.length)}`,
     hasPassed ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
     style.dim(renderFooter(view, document)),
   );
@@ -136,16 +157,19 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
 const renderReminder = ({ document, style, width }: Report): string =>
   lines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
 
-const renderSpecs = (report: Report, all: boolean): string =>
-  blocks(renderSpecFailures(report.view, report, all), renderSpecList(report.document, report, all));
+/** Renders the results of the specs, which are the tests that the user wrote in YAML. */
+const renderSpecs = (report: Report, { showAll }: { readonly showAll: boolean }): string =>
+  blocks(renderSpecFailures(report.view, report, showAll), renderSpecList(report.document, report, showAll));
 
-function renderScreen(report: Report, detail: Detail, specs = ''): string {
+/** Renders the short report at one level of detail. `extraSections` is inserted below the findings. */
+function renderScreen(report: Report, detail: Detail, extraSections = ''): string {
   const { view, document, additions, style, width } = report;
   const results = lines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
-  const joinSections = document.findings.length === 0 && specs === '' ? lines : blocks;
+  const joinSections = document.findings.length === 0 && extraSections === '' ? lines : blocks;
+  const needsReminder = countScreenRows(extraSections, width) > MAX_ROWS / 2;
   return blocks(
-    joinSections(renderResult(report, detail), specs, results),
-    countScreenRows(specs, width) > MAX_ROWS / 2 ? renderReminder(report) : '',
+    joinSections(renderResult(report, detail), extraSections, results),
+    needsReminder ? renderReminder(report) : '',
     lines(
       renderSkipped(view, document, style, width),
       renderNotes(report),
@@ -166,14 +190,17 @@ function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...later
   const text = renderScreen(report, detail);
   if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
     return renderFitting(report, { ...detail, ...reduction }, laterReductions);
-  const extraSections = blocks(renderComparison(report), report.document.specs === undefined ? '' : renderSpecs(report, false));
+  const extraSections = blocks(
+    renderComparison(report),
+    report.document.specs === undefined ? '' : renderSpecs(report, { showAll: false }),
+  );
   return extraSections === '' ? text : renderScreen(report, detail, extraSections);
 }
 
 function renderAll(report: Report): string {
   const { view, document, additions, style, width } = report;
   const failing = renderFailingCases(view, report);
-  const specs = renderSpecs(report, true);
+  const specs = renderSpecs(report, { showAll: true });
   return blocks(
     renderResult(report, MAX_DETAIL),
     renderComparison(report),
@@ -190,7 +217,7 @@ function renderAll(report: Report): string {
 
 /** Renders the default text report: the result and the findings, the table of checks by node, and suggestions to test more. The text ends with a newline. */
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
-  const width = Math.min(120, Math.max(60, options.width ?? 100));
+  const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
   const report = { view, document, additions: additionsOf(view), style: styleOf(options.color), width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }

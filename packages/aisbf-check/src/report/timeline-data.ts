@@ -18,11 +18,14 @@ export interface TimelineRow {
   readonly spans: readonly Span[];
 }
 
+/** Returns the rows in which a request appears. A chat appears in the row of its target, and in that of its provider. */
 function rowNamesOf(request: ProbeRequest): readonly string[] {
   switch (request.kind) {
     case 'http': {
       const { provider } = request.factors;
-      return [destinationName(request.to), ...(request.chat === undefined || provider === undefined ? [] : [`provider ${provider}`])];
+      const target = destinationName(request.to);
+      const isChatWithProvider = request.chat !== undefined && provider !== undefined;
+      return isChatWithProvider ? [target, `provider ${provider}`] : [target];
     }
     case 'tls':
       return [destinationName(request.to)];
@@ -38,21 +41,23 @@ function rowNamesOf(request: ProbeRequest): readonly string[] {
 
 function stateOf({ outcome }: Observation): Span['state'] {
   if (outcome.kind === 'unanswered') return 'fail';
-  return outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status >= 500 ? 'unknown' : 'pass';
+  const response = outcome.kind === 'answered' ? outcome.answer : undefined;
+  return response?.kind === 'http' && response.status >= 500 ? 'unknown' : 'pass';
 }
 
 /** Groups the requests of a run into a row for each node, store and provider. Nodes come first, in the order of the cluster file. */
 export function timelineOf({ record, ctx }: RunView): readonly TimelineRow[] {
   const rows = new Map<string, Span[]>(ctx.cluster.nodes.map(({ id }) => [id, []]));
   for (const observation of record.observations) {
+    // A withheld probe was never sent.
     if (observation.outcome.kind === 'withheld') continue;
-    const { question, atMs, durationMs } = observation;
-    const span = { key: question.key, fromMs: atMs, toMs: atMs + durationMs, state: stateOf(observation) };
-    for (const place of rowNamesOf(question)) {
-      const row = rows.get(place);
-      if (row === undefined) rows.set(place, [span]);
+    const { question: request, atMs, durationMs } = observation;
+    const span = { key: request.key, fromMs: atMs, toMs: atMs + durationMs, state: stateOf(observation) };
+    for (const name of rowNamesOf(request)) {
+      const row = rows.get(name);
+      if (row === undefined) rows.set(name, [span]);
       else row.push(span);
     }
   }
-  return [...rows].flatMap(([place, spans]) => (spans.length === 0 ? [] : [{ place, spans }]));
+  return [...rows].map(([name, spans]) => ({ place: name, spans })).filter(({ spans }) => spans.length > 0);
 }

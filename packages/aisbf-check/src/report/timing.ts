@@ -7,16 +7,20 @@ import type { Reporter } from './reporter.js';
 import { terminalText } from './terminal-text.js';
 import { type Timing, timingOf } from './timing-of.js';
 
-/** The report lists only this many of the longest steps. */
-const MAX_STEPS = 12;
+// The timing report explains a run's duration by its critical path: the longest chain of probes that had to wait for each other.
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(8);
+/** The report lists only this many of the slowest probes. */
+const MAX_STEPS = 12;
+const TIME_COLUMN_WIDTH = 8;
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(TIME_COLUMN_WIDTH);
 
 const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered';
 
 /** Returns the key of a probe without its trailing digest. */
-const nameOf = ({ question }: Observation): string => question.key.replace(/ #[0-9a-f]+\b.*$/, '');
+const nameOf = ({ question: request }: Observation): string => request.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
+/** Pairs each kind of wait that a probe records with its description. */
 const WAIT_REASONS = [
   ['phaseMs', 'for earlier phases'],
   ['lockMs', 'for conflicting probes'],
@@ -32,33 +36,34 @@ function longestWaitText({ waited }: Observation): string {
   return `waited ${(waited[field] / 1000).toFixed(1)} s ${reason}`;
 }
 
-const breakdownOf = ({ criticalPathMs, unansweredMs, pausesMs, betweenMs }: Timing): readonly (readonly [number, string])[] => [
-  [criticalPathMs - unansweredMs - pausesMs, 'waiting for responses'],
-  [unansweredMs, 'waiting for probes that got no response'],
-  [pausesMs, 'declared waits before a probe'],
-  [betweenMs, 'between probes, on this machine'],
+const breakdownOf = ({ criticalPathMs, unansweredMs, pausesMs, betweenMs }: Timing) => [
+  { ms: criticalPathMs - unansweredMs - pausesMs, label: 'waiting for responses' },
+  { ms: unansweredMs, label: 'waiting for probes that got no response' },
+  { ms: pausesMs, label: 'declared waits before a probe' },
+  { ms: betweenMs, label: 'between probes, on this machine' },
 ];
+
+function probeLine(observation: Observation): string {
+  const notes = [isUnanswered(observation) ? 'no response' : '', longestWaitText(observation)].filter((note) => note !== '');
+  const note = notes.length === 0 ? '' : `  (${notes.join('; ')})`;
+  return `${seconds(observation.durationMs)}  at ${(observation.atMs / 1000).toFixed(1)} s  ${nameOf(observation)}${note}`;
+}
 
 /** Renders where the time of a run went: the totals, followed by the slowest probes of its critical path. */
 export function renderTiming({ record }: RunView, document: Document): string {
   const { path, ...timing } = timingOf(record);
   const title = document.findings[0]?.title ?? headlineOf(document)?.text ?? '';
   const longest = new Set(path.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_STEPS));
+  const nonZeroTimes = breakdownOf(timing).filter(({ ms }) => ms !== 0);
+  // The observer is the aisbf-check process itself.
   const cpuMs = record.ended?.observer?.cpuMs;
   return [
     `${seconds(timing.durationMs)}  ${document.cluster}: ${title}`,
-    ...breakdownOf(timing).flatMap(([ms, label]) => (ms === 0 ? [] : [`${seconds(ms)}  ${label}`])),
+    ...nonZeroTimes.map(({ ms, label }) => `${seconds(ms)}  ${label}`),
     ...(cpuMs === undefined ? [] : [`${seconds(cpuMs)}  processor time of aisbf-check`]),
     '',
     `The critical path has ${path.length} probes, each sent after the one before it ended. The longest, in order:`,
-    ...path.flatMap((step) => {
-      const { observation } = step;
-      const notes = [isUnanswered(observation) ? 'no response' : '', longestWaitText(observation)].filter((note) => note !== '');
-      const note = notes.length === 0 ? '' : `  (${notes.join('; ')})`;
-      return longest.has(step)
-        ? [`${seconds(observation.durationMs)}  at ${(observation.atMs / 1000).toFixed(1)} s  ${nameOf(observation)}${note}`]
-        : [];
-    }),
+    ...path.filter((step) => longest.has(step)).map(({ observation }) => probeLine(observation)),
     '',
   ].join('\n');
 }

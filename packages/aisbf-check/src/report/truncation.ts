@@ -2,9 +2,10 @@ import type { RunView } from '../judge/run-view.js';
 import { plural } from './words.js';
 
 /** Returns the warning with which a report begins if the run was killed and its record is truncated. An interrupted run that ended cleanly gets none. */
-export function truncationOf({ record, cells }: RunView): string | undefined {
+export function truncationOf({ record, cells: testCases }: RunView): string | undefined {
   if (record.ended !== undefined) return undefined;
   if (record.planned === undefined) return 'The run record has no end and no plan: the run was killed at its start. Nothing was judged.';
-  const withoutResult = cells.filter(({ verdict }) => verdict.status === 'not-evaluated' || verdict.status === 'unknown').length;
-  return `The run record has no end: the run was killed. ${withoutResult} of ${plural(cells.length, 'test case')} ${withoutResult === 1 ? 'has' : 'have'} no result.`;
+  const withoutResult = testCases.filter(({ verdict: { status } }) => status === 'not-evaluated' || status === 'unknown').length;
+  const verb = withoutResult === 1 ? 'has' : 'have';
+  return `The run record has no end: the run was killed. ${withoutResult} of ${plural(testCases.length, 'test case')} ${verb} no result.`;
 }

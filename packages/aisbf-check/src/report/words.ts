@@ -3,6 +3,8 @@ import { countsSentence, leadsWithCounts } from '../diagnose/describe/counts-sen
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 
+// The wording and the symbols that all report formats share.
+
 /** The text that reports show for each symptom. It is quoted from AISBF's troubleshooting playbook. */
 export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'every-other-request-fails': 'every other request fails',
@@ -33,20 +35,22 @@ export const LEGEND = `${MARKS.pass} passed, ${MARKS.fail} failed, ${MARKS.unkno
 /** Formats a count with its noun: `1 test case` or `2 test cases`. */
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Formats suspects as text, such as `node aisbf-3 and provider alpha`. */
+/** Formats the components that a finding suspects, such as `node aisbf-3 and provider alpha`. The kind `everything` means the whole cluster. */
 export function suspectWords(suspects: Finding['culprits']): string {
-  const words = suspects.map(({ factor, level }) => (factor === 'everything' ? 'everything' : `${factor} ${level}`));
+  const words = suspects.map(({ factor: kind, level: name }) => (kind === 'everything' ? 'everything' : `${kind} ${name}`));
   return words.length === 0 ? 'none' : words.join(' and ');
 }
 
-/** Lists the other suspects that could explain the failures, or returns ''. "Everything" is omitted, because it always could. */
-export function alternativeWords({ rivals }: Finding): string {
-  const specific = rivals.filter((suspects) => suspects.some(({ factor }) => factor !== 'everything'));
+/** Lists the other suspects that could explain the failures, or returns ''. The whole cluster is omitted, because it could explain any failure. */
+export function alternativeWords({ rivals: alternatives }: Finding): string {
+  const specific = alternatives.filter((suspects) => suspects.some(({ factor: kind }) => kind !== 'everything'));
   return describeAlternatives(specific, suspectWords);
 }
 
-/** The counts of a finding as a sentence. The diagnosis makes it the first fact where there are suspects. */
-export function evidenceWords({ culprits, evidence }: Finding): string {
-  const [first] = evidence.facts;
-  return first !== undefined && leadsWithCounts(evidence, culprits) ? first : countsSentence(evidence, culprits);
+/** Returns the sentence that says how many tests failed at a finding's suspects, and how many failed elsewhere. */
+export function evidenceWords({ culprits: suspects, evidence }: Finding): string {
+  const [firstFact] = evidence.facts;
+  // The diagnosis may already have written this sentence as the first fact.
+  if (firstFact !== undefined && leadsWithCounts(evidence, suspects)) return firstFact;
+  return countsSentence(evidence, suspects);
 }

@@ -1,14 +1,18 @@
 import { runnable } from '../model/runnable.js';
 
+const MIN_LINE_WIDTH = 20;
+
 /**
  * Wraps text at spaces to `width` columns. A longer word gets its own line and is not broken, so that it can be copied. Lines after the first are
- * indented by `indent` spaces. `runnable` first adapts the aisbf-check commands in the text to how the program was started.
+ * indented by `indent` spaces.
  */
 export function wrap(text: string, width: number, indent = 0): string {
-  const lineWidth = Math.max(20, width - indent);
+  const lineWidth = Math.max(MIN_LINE_WIDTH, width - indent);
+  // `runnable` rewrites `aisbf-check` commands in the text to match how the user started the program, for example with `npx`.
+  const words = runnable(text).split(/\s+/);
   const lines: string[] = [];
   let line = '';
-  for (const word of runnable(text).split(/\s+/)) {
+  for (const word of words) {
     if (line !== '' && line.length + 1 + word.length > lineWidth) {
       lines.push(line);
       line = word;

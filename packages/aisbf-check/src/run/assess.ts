@@ -25,6 +25,7 @@ export type { Assessment } from '../report/assessment.js';
 export interface AssessOptions {
   /** The current date, which decides whether a waiver has expired. */
   readonly now: Date;
+  /** The path of the run record, which the report shows. */
   readonly recordPath?: string | undefined;
   /** The lowest severity that fails the run. The default is `error`. */
   readonly failOn?: 'error' | 'warning' | undefined;
@@ -34,31 +35,37 @@ export interface AssessOptions {
   readonly rules?: readonly Rule[] | undefined;
 }
 
+/** Maps each test case to the findings that explain it. A cause pairs a finding with the ids of those test cases. */
 function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
   const map = new Map<CaseId, readonly Finding[]>();
-  for (const { finding, cells } of causes) for (const id of cells) map.set(id, [...(map.get(id) ?? []), finding]);
+  for (const { finding, cells: caseIds } of causes) {
+    for (const id of caseIds) map.set(id, [...(map.get(id) ?? []), finding]);
+  }
   return map;
 }
 
 type FullDiagnosis = ReturnType<typeof diagnoseFully>;
 
 /**
- * For a run that stopped at its first certain finding, drops the other findings, because they rest on incomplete evidence. `certain` holds the
- * fingerprints from the record. If this version no longer produces one of them, all findings are kept.
+ * A run with `--first` stops at its first certain finding, and records the fingerprints of its certain findings. This drops all other findings,
+ * because they rest on incomplete evidence. If this version of the tool no longer produces a recorded finding, it drops nothing.
  */
-function keepCertainFindings(diagnosis: FullDiagnosis, certain: readonly string[] = []): FullDiagnosis {
-  const findings = diagnosis.findings.filter((finding) => certain.includes(fingerprintOf(finding)));
-  if (certain.length === 0 || findings.length < certain.length) return diagnosis;
+function keepCertainFindings(diagnosis: FullDiagnosis, certainFingerprints: readonly string[] = []): FullDiagnosis {
+  const findings = diagnosis.findings.filter((finding) => certainFingerprints.includes(fingerprintOf(finding)));
+  if (certainFingerprints.length === 0 || findings.length < certainFingerprints.length) return diagnosis;
   return { ...diagnosis, findings, causes: diagnosis.causes.filter(({ finding }) => findings.includes(finding)) };
 }
 
-/** Adds the findings of `gate --against`. Waivers and the baseline do not apply to them, because differences are accepted in `acceptedDifferences`. */
+/** Adds the differences from a reference cluster (`gate --against`) as findings. Waivers and the baseline do not apply: the user lists `acceptedDifferences` instead. */
 function withComparisonFindings(findings: readonly Finding[], comparison: Comparison | undefined, started: RunStarted): readonly Finding[] {
   if (comparison === undefined) return findings;
   return [...findings, ...comparisonFindings(comparison, started)].toSorted((a, b) => severityRank(b.severity) - severityRank(a.severity));
 }
 
-/** Evaluates the test cases of a run record and diagnoses the failures. It sends nothing, and the same record, checks and date give the same document. */
+/**
+ * Evaluates the test cases of a run record and diagnoses the failures. It sends nothing, and the same record, checks and date give the same report.
+ * An `EarlierCheck` is a custom check in the deprecated form.
+ */
 export function assess(record: RunRecord, checks: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
   return assessWith(record, checks.map(toCurrentCheck), options, new Map());
 }
@@ -70,9 +77,10 @@ export function assessWith(
   options: AssessOptions,
   knownResults: ReadonlyMap<CaseId, TestResult>,
 ): Assessment {
+  // The view holds the record together with the result of each test case.
   const view = { ...judgeRecord(record, checks, contractOf, knownResults), checks };
-  const certain = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
-  const withSpecs = withExplainedSpecs(certain, view);
+  const baseDiagnosis = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
+  const withSpecs = withExplainedSpecs(baseDiagnosis, view);
   const { baseline } = options;
   const diagnosis =
     baseline === undefined ? withSpecs : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now) };
@@ -87,7 +95,7 @@ export function assessWith(
   return { view, document, causes: findingsByCase(diagnosis.causes) };
 }
 
-/** Assesses a stored run with the waivers that were valid when it started. This is used for runs that others are compared with. */
+/** Assesses a stored run with the waivers that were valid when it started. This is used for an earlier run that serves as a comparison. */
 export const assessOnItsDay = (
   record: RunRecord,
   checks: readonly (Check | EarlierCheck)[],

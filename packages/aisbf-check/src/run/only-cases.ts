@@ -2,7 +2,12 @@ import type { Check } from '../checks/core/check.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 
 /** Narrows checks to the wanted test cases, and drops the checks that have none of them. */
-export const onlyCases = (checks: readonly Check[], wanted: ReadonlySet<CaseId>): readonly Check[] =>
-  checks
-    .filter(({ id }) => [...wanted].some((wantedId) => wantedId.startsWith(`${id}/`)))
-    .map((check) => ({ ...check, cells: (ctx) => check.cells(ctx).filter((testCase) => wanted.has(caseId(testCase))) }));
+export function onlyCases(checks: readonly Check[], wanted: ReadonlySet<CaseId>): readonly Check[] {
+  // The id of a test case begins with the id of its check.
+  const hasWantedCase = (check: Check): boolean => [...wanted].some((id) => id.startsWith(`${check.id}/`));
+  return checks.filter(hasWantedCase).map((check) => ({
+    ...check,
+    // The `cells` function of a check lists its test cases.
+    cells: (ctx) => check.cells(ctx).filter((testCase) => wanted.has(caseId(testCase))),
+  }));
+}

@@ -17,5 +17,6 @@ export const createRepeatChooser =
   (recordSoFar, results, limit) => {
     const hasFailures = [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
     if (!hasFailures) return [];
-    return casesToRepeat(judgeRecord(recordSoFar, checks, contractOf, results), checks, { most: limit, allow });
+    const evaluatedRun = judgeRecord(recordSoFar, checks, contractOf, results);
+    return casesToRepeat(evaluatedRun, checks, { most: limit, allow });
   };

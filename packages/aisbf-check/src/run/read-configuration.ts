@@ -16,15 +16,27 @@ import type { ConfigurationSnapshot } from '../model/configuration-snapshot.js';
 import type { SqlRequest } from '../model/probe-request.js';
 import { type RunChecksOptions, runChecks } from './run-checks.js';
 
-/** These are the global listings. A listing below `/api/u/USER` would freeze that user's configuration on the node. */
+/*
+ * Reads a cluster's configuration by running a special check. The check's functions are generators (`Judging`): `yield* observe(request)` sends a
+ * probe and records the response. The snapshot is then built from the recorded responses.
+ */
+
+/** `readStores` sends 2 requests to Redis: one starts a monitor (the watch), and one reads what the monitor found. */
+const REDIS_REQUESTS = 2;
+/** `readNode` sends 1 request without a token. */
+const ANONYMOUS_REQUESTS = 1;
+
+/** Only global listings are read. A listing below `/api/u/USER` would make the node cache that user's configuration and miss later changes. */
 const LISTINGS = ['root', 'version', 'providers', 'models', 'rotations', 'autoselects'] as const;
 
 function* readNode(ctx: CheckContext, node: string): Judging<void> {
   // The response to a request without a token shows whether authentication is enabled.
   yield* observe(getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.version.path }));
+  // The listings are read in parallel. With `attempt`, one that fails does not stop the others.
   yield* together(LISTINGS.map((listing) => attempt(nodeEndpoint(ctx, node, listing))));
 }
 
+/** Returns the SQL queries for the server's settings, its connections, the schema, and the owner of each user token. */
 const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
   settingsRequest,
   connectionsRequest('first'),
@@ -48,13 +60,15 @@ const configuration = defineCheck({
   version: 1,
   notApplicable: () => undefined,
   needs: () => [[]],
+  // There is one test case (cell) for each node, and one without a node for the stores.
   cells: ({ cluster }) => [...probedNodes(cluster).map(({ id }) => ({ check: 'configuration', node: id })), { check: 'configuration' }],
-  worstCase: ({ node }, ctx) => ({
-    requests: node === undefined ? statementsOf(ctx).length + 2 : 1 + LISTINGS.length + globalIdentities(ctx.cluster).length,
-    completions: 0,
-  }),
+  worstCase({ node }, ctx) {
+    if (node === undefined) return { requests: statementsOf(ctx).length + REDIS_REQUESTS, completions: 0 };
+    return { requests: ANONYMOUS_REQUESTS + LISTINGS.length + globalIdentities(ctx.cluster).length, completions: 0 };
+  },
   *judge({ node }, ctx) {
-    yield* node === undefined ? readStores(ctx) : readNode(ctx, node);
+    if (node === undefined) yield* readStores(ctx);
+    else yield* readNode(ctx, node);
     return pass('the requests were sent', []);
   },
 });
@@ -65,6 +79,7 @@ export async function readConfiguration(
   options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
 ): Promise<ConfigurationSnapshot> {
   const readOnly = { ...cluster, allow: [] };
+  // `disambiguate: false` keeps the run from repeating failed test cases.
   const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configuration, migrationLevel], disambiguate: false });
   return snapshotOf(view);
 }

@@ -29,6 +29,7 @@ import type { Assessment } from '../report/assessment.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { reusableResults } from './reusable-results.js';
 
+/** The options of `runChecks`. A run writes its probes and responses to a run record, from which the results are computed. */
 export interface RunChecksOptions {
   /** A loaded cluster, or the path of a cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml` in the current folder. */
   readonly cluster?: Cluster | string | undefined;
@@ -52,9 +53,9 @@ export interface RunChecksOptions {
    * root cause, so their records must be merged.
    */
   readonly shard?: ShardOf | undefined;
-  /** The name of the vantage point that probes the cluster. It labels this record when it is merged with those of other vantage points. */
+  /** A name for the machine or network that probes the cluster. It labels this record when it is merged with records from other places. */
   readonly vantage?: string | undefined;
-  /** The name of the record whose failed test cases this run repeats. A history keeps such runs apart from regular ones. */
+  /** The name of the record whose failed test cases this run repeats. The history of runs keeps such runs apart from regular ones. */
   readonly replayOf?: string | undefined;
   /**
    * If a failure has several explanations, the run repeats test cases to decide between them, with at most 48 requests. By default it repeats only
@@ -67,11 +68,11 @@ export interface RunChecksOptions {
   readonly routes?: readonly string[] | undefined;
   /** Narrows the run to test cases of these identities. */
   readonly identities?: readonly string[] | undefined;
-  /** Narrows the run to the specs with these names. */
+  /** Narrows the run to the specs (tests written in YAML) with these names. */
   readonly specs?: readonly string[] | undefined;
   /** Narrows the run to the specs with one of these tags. Together with `specs`, a spec must match both. */
   readonly tags?: readonly string[] | undefined;
-  /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
+  /** Provider calls that failed in an earlier run. The same node does not call the same provider again, unless the permission `harm` is given. */
   readonly failedProviders?: readonly FailedCall[] | undefined;
   /** The path to write the run record to. By default no record is written. */
   readonly record?: string | undefined;
@@ -100,7 +101,7 @@ export interface RunChecksOptions {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Called once for each component that has not responded to a read for several seconds. This is not yet a finding. */
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
-  /** Called twice a second with what the run has been waiting for since seconds, and once with an empty list when that ends. */
+  /** Called twice a second with descriptions of what has kept the run waiting for several seconds, and once with an empty list when the wait ends. */
   readonly onPending?: ((descriptions: readonly string[]) => void) | undefined;
   /** Called before test data is written to the cluster, and when it is removed or left behind. Each event has the statement that removes the data. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
@@ -129,12 +130,8 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
   // If the caller passes checks, the full list is not loaded. Unknown ids in `require` are then reported in the result instead of as a warning.
   const availableChecks = checks === undefined ? await checksFor(file) : undefined;
-  const loaded = await loadCluster(
-    file,
-    { ...env },
-    availableChecks?.map(({ id }) => id),
-    (problem) => onWarning?.(formatProblem(problem, file)),
-  );
+  const knownCheckIds = availableChecks?.map(({ id }) => id);
+  const loaded = await loadCluster(file, { ...env }, knownCheckIds, (problem) => onWarning?.(formatProblem(problem, file)));
   const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;
   if (loaded.specs !== undefined && hasCustomSpecsCheck)
     throw new OwnCheckError(
@@ -157,20 +154,21 @@ export function selectionOf(options: RunChecksOptions): Selection | undefined {
   const { cluster, checks, skipped = [], nodes, routes, identities } = options;
   const loaded = typeof cluster === 'object' ? cluster : undefined;
   const spec = selectedSpecs(loaded?.specs, options);
-  const hasAll = checks === undefined || (skipped.length === 0 && allChecks.every((one) => checks.includes(one)));
-  const selectedChecks = hasAll ? undefined : checks.map(({ id }) => id);
+  const hasAllChecks = checks === undefined || (skipped.length === 0 && allChecks.every((builtIn) => checks.includes(builtIn)));
+  const selectedChecks = hasAllChecks ? undefined : checks.map(({ id }) => id);
   const check = spec === undefined ? selectedChecks : checksOfSpecs(loaded, spec);
-  const filters = Object.entries({ check, node: nodes, route: routes, identity: identities, spec });
-  const fields = filters.flatMap(([name, ids]) => (ids === undefined ? [] : [[name, ids] as const]));
-  return fields.length === 0 ? undefined : Object.fromEntries(fields);
+  const filters = omitUndefined({ check, node: nodes, route: routes, identity: identities, spec });
+  return Object.keys(filters).length === 0 ? undefined : filters;
 }
 
+/** Assembles a run record from the events of the run. */
 function recordOf(events: readonly RunEvent[], path: string | undefined): RunRecord {
   const eventsOfType = <T extends RunEvent['type']>(type: T) =>
     events.filter((event): event is Extract<RunEvent, { type: T }> => event.type === type);
   const [started] = eventsOfType('run-started');
   if (started === undefined)
     throw new Error('Failed to run the checks: the run did not start. Please report this with the output of --debug.');
+  // This event says which AISBF release, and so which expected behaviour (contract), the run tests against.
   const [decided] = eventsOfType('contract-decided');
   const [planned] = eventsOfType('planned');
   const repeated = eventsOfType('repeated');
@@ -189,7 +187,10 @@ type RunModule = typeof import('./probe-and-judge.js');
 /** By default a shard repeats no test cases, because choosing them needs the failures of the entire run. */
 const shouldRepeat = ({ disambiguate, shard }: RunChecksOptions): boolean => disambiguate ?? shard === undefined;
 
-/** Adds to the start event the ids in `require` that match no check. The full list of checks is known only if the caller passes `skipped`. */
+/**
+ * Adds to the start event the ids in the cluster file's `require` list that match no check. This needs the option `skipped`, because the full list
+ * of checks is unknown without it.
+ */
 function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunEvent {
   if (event.type !== 'run-started' || skipped === undefined) return event;
   const known = [...event.checks.map(({ id }) => id), ...skipped];
@@ -197,18 +198,19 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
   return unknownChecks.length === 0 ? event : { ...event, unknownChecks };
 }
 
+/** Adds to the start event the configurations that `gate --against` compares. */
 const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent =>
   event.type === 'run-started' && compared !== undefined ? { ...event, compared } : event;
 
 /** Adds to the end event the fingerprints of the findings at which the run stopped early. */
-const withCertain = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
+const withCertainFindings = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
 /** Runs the checks, and writes each event to the record as it happens. */
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
-  { run, createRepeatChooser: repeatsAmong, EarlyFindings }: RunModule,
+  { run, createRepeatChooser, EarlyFindings }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
@@ -216,6 +218,7 @@ async function recordRun(
   const selection = selectionOf({ ...options, cluster });
   const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const early = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
+  const permissionsForRepeats = options.disambiguate ? cluster.allow : [];
   const runOptions = {
     ...omitUndefined({
       now: options.now,
@@ -230,13 +233,14 @@ async function recordRun(
     onPending: options.onPending,
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
+    // The run passes snapshots of its progress to this reader.
     interim: early,
-    ...(shouldRepeat(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
+    ...(shouldRepeat(options) ? { chooseRepeats: createRepeatChooser(checks, permissionsForRepeats) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
     const annotated = withUnknownChecks(withCompared(rawEvent, options), options);
-    const event = withCertain(annotated, early?.endedWith);
+    const event = withCertainFindings(annotated, early?.endedWith);
     recordFile.write(event);
     events.push(event);
     options.onEvent?.(event);
@@ -252,7 +256,7 @@ async function recordRun(
  */
 export async function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
   const subject = await subjectOf(options);
-  // This is half of the code, and a dry run does not need it. Loading it takes 0.1 s, so it must happen before any response is timed.
+  // The probing code is loaded lazily, because it is large and a dry run does not need it. Loading takes 0.1 s, so it precedes all timed requests.
   const runModule = await import('./probe-and-judge.js');
   const results = new Map<CaseId, TestResult>();
   const onJudged = (testCase: TestCase, result: TestResult): void => {

@@ -17,15 +17,16 @@ export function listenForSignals({ onFirst, onForce }: SignalHandlers): Disposab
 
   function listener(signal: NodeJS.Signals): void {
     // SIGHUP never forces the exit: the terminal is closed, so the user could not read which test data was left behind.
-    if (signal === 'SIGQUIT' || (state === 'forceable' && signal !== 'SIGHUP')) onForce();
+    const isSecondRequest = state === 'forceable' && signal !== 'SIGHUP';
+    if (signal === 'SIGQUIT' || isSecondRequest) onForce();
     if (state !== 'waiting') return;
     state = 'ignoring-duplicates';
-    // If the event loop was busy, a duplicate is still queued when the timer fires. It is delivered before the immediate.
-    setTimeout(() => setImmediate(endWindow), DUPLICATE_WINDOW_MS).unref();
+    // If the event loop was busy, a duplicate signal may still be queued when the timer fires. `setImmediate` lets that signal arrive first.
+    setTimeout(() => setImmediate(endDuplicateWindow), DUPLICATE_WINDOW_MS).unref();
     onFirst(signal);
   }
 
-  function endWindow(): void {
+  function endDuplicateWindow(): void {
     state = 'forceable';
     if (isDisposed) stopListening();
   }

@@ -6,7 +6,10 @@ import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Mismatch, Undecided } from './expect/mismatch.js';
 
-/** The result codes and data of a spec test. They include those of the built-in chat checks, because a spec's chat can fail in the same ways. */
+/**
+ * The result codes and data that a spec (a test that the user wrote in YAML) can produce. They include those of the built-in chat checks, because a
+ * spec's chat can fail in the same ways. For `too-slow`, `ms` is the measured time and `max` is the limit.
+ */
 export interface SpecResultKind {
   readonly code: SpecKind['code'] | ChatKind['code'] | 'too-slow';
   readonly data: SpecKind['data'] & ChatKind['data'] & { readonly ms: number; readonly max: number };
@@ -31,13 +34,14 @@ export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, te
 
 const MAX_DIFF_CHARS = 20_000;
 
+/** Returns both sides of a mismatch as JSON for a diff, unless they are too long together. */
 function diffOf({ diff }: Mismatch): SpecResult['data'] {
   if (diff === undefined) return {};
   const [expectedJson, receivedJson] = [JSON.stringify(diff.expected), JSON.stringify(diff.received)];
   return expectedJson.length + receivedJson.length > MAX_DIFF_CHARS ? {} : { expectedJson, receivedJson };
 }
 
-/** Turns a passed result into a failed or inconclusive one, according to the evaluation. It keeps the evidence and data. */
+/** Turns the passed result `base` into a failed one for a mismatch, or an inconclusive one for an undecided expectation. It keeps the evidence and data. */
 export function withEvaluation(
   base: SpecResult,
   evaluation: Mismatch | Undecided,
@@ -51,6 +55,7 @@ export function withEvaluation(
       reason: evaluation.why,
       data: { ...base.data, because: evaluation.because },
     };
+  // `late` is set if the mismatch is a missed time limit.
   const { expected, received, late } = evaluation;
   return {
     ...base,

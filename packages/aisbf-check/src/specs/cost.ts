@@ -15,36 +15,41 @@ import { stepTargets } from './targets.js';
 import { isPlain } from './test-run.js';
 
 /*
- * Estimates how many requests and completions the test of a spec sends, for dry runs and budgets.
- * A control is a direct chat with one provider, which the runner requires before a rotation, an autoselect or a stream.
+ * Estimates how many requests and completions a spec (a test that the user wrote in YAML) sends, for dry runs and budgets.
+ *
+ * Before a chat, each node gets some preparation: listings of its routes, and control chats. A control chat goes directly to one provider, to prove
+ * that the provider works. It precedes a stream, and any route that chooses among several providers (its members).
+ * A cost is a list of parts. Parts with the same `sharedAs` key are counted once in a run.
  */
 
-/** A user's route is tried as a global one and as the user's own. */
+/** A chat may be sent under 2 names: as a global route, and as the user's own route. */
 const MAX_ROUTE_NAMES = 2;
 
-/** Returns the maximum number of controls that one node receives before this step. */
+/** Returns the maximum number of control chats that one node receives before this step. */
 function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
-  const model = action.kind === 'chat' ? ctx.contract.parseModel(action.model) : undefined;
-  if (action.kind !== 'chat' || model === undefined || harmKind(model) !== 'direct') return MAX_MEMBERS;
+  if (action.kind !== 'chat') return MAX_MEMBERS;
+  const model = ctx.contract.parseModel(action.model);
+  const namesOneProvider = model !== undefined && harmKind(model) === 'direct';
+  if (!namesOneProvider) return MAX_MEMBERS;
   return action.fields['stream'] === true ? 1 : 0;
 }
 
 const comparesNodes = ({ expect }: SpecStep): boolean => expect.some(({ kind }) => kind === 'sameOnAllNodes');
 
 /**
- * Returns a key for the route, because all specs that call it as the same identity share its listings and controls.
- * Returns undefined if a variable may change the route.
+ * Returns a key for the step's route, because all specs that call the route as the same identity share its preparation.
+ * Returns undefined if the model contains a `{{variable}}`, which may change the route.
  */
-function routeName({ identity }: SpecTest, { action, as }: SpecStep): string | undefined {
+function routeKey({ identity }: SpecTest, { action, as }: SpecStep): string | undefined {
   if (action.kind !== 'chat' || action.model.includes('{')) return undefined;
   return JSON.stringify([as ?? identity, action.model, action.fields['stream'] === true]);
 }
 
-/** Returns the cost of the listings and controls that the nodes behind a step's targets receive before its chat. */
+/** Returns the cost of preparing the nodes that a step's chat may reach. */
 function preparationParts(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
   const { ctx } = test;
   const controls = maxControls(test, step);
-  const route = routeName(test, step);
+  const route = routeKey(test, step);
   const partFor = (scope: string, nodes: number): CostPart => ({
     requests: nodes * (controls + readsBeforeChat(ctx)),
     completions: nodes * controls,
@@ -54,28 +59,35 @@ function preparationParts(test: SpecTest, step: SpecStep, targets: readonly Dest
   return targets.flatMap((to) => nodesBehind(ctx, to)).map((node) => partFor(`node ${node}`, 1));
 }
 
+/** Returns the maximum cost of one step. Queries to MySQL or Redis are not counted. */
 function maxPartsOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
   const { ctx, spec, identity, origin } = test;
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
-  const spends = step.effect === 'spends';
+  const isPaid = step.effect === 'spends';
+  const attempts = spec.passes?.attempts ?? 1;
+  const routeNames = isPaid ? MAX_ROUTE_NAMES : 1;
   const partFor = (targetCount: number): Cost => {
-    const requestCount = targetCount * maxPolls(step) * (spec.passes?.attempts ?? 1) * (spends ? MAX_ROUTE_NAMES : 1);
+    const requestCount = targetCount * maxPolls(step) * attempts * routeNames;
+    // A step that runs as a dashboard account must log in on each target.
     const logins = accountOf(ctx, step.as ?? identity) === undefined ? 0 : targetCount;
-    return { requests: requestCount + logins, completions: spends ? requestCount : 0 };
+    return { requests: requestCount + logins, completions: isPaid ? requestCount : 0 };
   };
-  // All tests of a plain spec (one step that is the same on every node) share one comparison.
+  // `sameOnAllNodes` sends the step to every node. A plain spec has one step that is the same everywhere, so its tests share those requests.
   const sharedAs = isPlain(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
   return [
     partFor(targets.length),
     ...(comparesNodes(step) ? [{ ...partFor(probedNodes(ctx.cluster).length), sharedAs }] : []),
-    ...(spends ? preparationParts(test, step, targets) : []),
+    ...(isPaid ? preparationParts(test, step, targets) : []),
   ];
 }
 
 /** Returns the maximum cost of a test. */
 export function maxCostParts(test: SpecTest): readonly CostPart[] {
-  const reloadsAndLogins = (reloadAfter(test)?.nodes.length ?? 0) * ((test.spec.passes?.attempts ?? 1) + 1);
+  // After each attempt of a test that changes the cluster, the affected nodes reload their configuration. That needs 1 login on each node.
+  const reloadedNodes = reloadAfter(test)?.nodes.length ?? 0;
+  const attempts = test.spec.passes?.attempts ?? 1;
+  const reloadsAndLogins = reloadedNodes * (attempts + 1);
   return [...allStepsOf(test.spec).flatMap((step, index) => maxPartsOfStep(test, step, index)), reads(reloadsAndLogins)];
 }
 
@@ -83,10 +95,11 @@ function usualPartsOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
   const { ctx, spec, origin } = test;
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
-  const compared = comparesNodes(step) && !isPlain(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
-  const requestCount = (targets.length + compared) * (spec.passes?.attempts ?? 1);
+  const otherNodesCompared = comparesNodes(step) && !isPlain(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
+  const requestCount = (targets.length + otherNodesCompared) * (spec.passes?.attempts ?? 1);
   if (step.effect !== 'spends') return [reads(requestCount)];
-  const nodes = maxControls(test, step) === MAX_MEMBERS ? targets.flatMap((to) => nodesBehind(ctx, to)) : [];
+  const mayReachSeveralProviders = maxControls(test, step) === MAX_MEMBERS;
+  const nodes = mayReachSeveralProviders ? targets.flatMap((to) => nodesBehind(ctx, to)) : [];
   return [chats(requestCount), ...nodes.flatMap((node) => usualControls(ctx, node))];
 }
 

@@ -7,6 +7,7 @@ import type { Assessment } from '../assessment.js';
 import { headlineOf } from '../headline.js';
 import type { PastSpan } from './span.js';
 
+/** Converts a finding to a span event. Each of its `culprits` is a suspect, with a kind (such as `node`) and a name (such as `aisbf-3`). */
 function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, next, waived }: Finding, atMs: number): TimedEvent {
   return {
     name: title,
@@ -16,7 +17,7 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
       'aisbf_check.finding.severity': severity,
       ...(layer === null ? {} : { 'aisbf_check.finding.layer': layer }),
       ...(fix === null ? {} : { 'aisbf_check.finding.fix': fix }),
-      'aisbf_check.finding.suspects': culprits.map(({ factor, level }) => `${factor}:${level}`),
+      'aisbf_check.finding.suspects': culprits.map(({ factor: kind, level: name }) => `${kind}:${name}`),
       'aisbf_check.finding.first_check': firstCheck,
       'aisbf_check.finding.next': next,
       'aisbf_check.finding.waived': waived !== null,
@@ -24,30 +25,37 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
   };
 }
 
+/** Returns the context of the span of a probe, or undefined if the probe was not sent. */
+type SpanLookup = (probeKey: string) => SpanContext | undefined;
+
 /** Returns a link to the span of the probe that decided each failed test case. */
-function linksOf({ view, causes }: Assessment, contextOf: (key: string) => SpanContext | undefined): readonly Link[] {
-  return view.cells.flatMap(({ id, verdict }) => {
-    if (verdict.status !== 'fail') return [];
-    const context = verdict.evidence.map(contextOf).find((one) => one !== undefined);
+function linksOf({ view, causes: findingsByCase }: Assessment, contextOf: SpanLookup): readonly Link[] {
+  const { cells: testCases } = view;
+  return testCases.flatMap(({ id, verdict: result }) => {
+    if (result.status !== 'fail') return [];
+    // The evidence is a list of probe keys, which begins with the deciding probe.
+    const context = result.evidence.map(contextOf).find((candidate) => candidate !== undefined);
     if (context === undefined) return [];
-    const findings = causes.get(id)?.map((finding) => finding.id) ?? [];
+    const findings = findingsByCase.get(id)?.map((finding) => finding.id) ?? [];
     return [
-      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': verdict.reason } },
+      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': result.reason } },
     ];
   });
 }
 
-/** Builds the root span of a run. It has the result as attributes, the findings as events, and links to the probes that failed. */
+/** Builds the root OpenTelemetry span of a run. It has the result as attributes, the findings as events, and links to the probes that failed. */
 export function runSpan(
   assessment: Assessment,
   context: SpanContext,
   { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
-  contextOf: (key: string) => SpanContext | undefined,
+  contextOf: SpanLookup,
 ): PastSpan {
   const { document, view } = assessment;
   const { cluster, verdict, exitCode, findings, contract, record } = document;
   const spent = spentBy(view.record);
-  const message = findings.find(({ waived }) => waived === null)?.title ?? headlineOf(document)?.text ?? verdict;
+  const unwaivedFindings = findings.filter(({ waived }) => waived === null);
+  const summary = unwaivedFindings[0]?.title ?? headlineOf(document)?.text;
+  const message = summary ?? verdict;
   return {
     name: `run ${cluster}`,
     kind: SpanKind.INTERNAL,
@@ -59,7 +67,7 @@ export function runSpan(
       'aisbf_check.cluster': cluster,
       'aisbf_check.verdict': verdict,
       'aisbf_check.exit_code': exitCode,
-      'aisbf_check.findings': findings.filter(({ waived }) => waived === null).map(({ id }) => id),
+      'aisbf_check.findings': unwaivedFindings.map(({ id }) => id),
       'aisbf_check.requests': spent.requests,
       'aisbf_check.completions': spent.completions,
       'aisbf_check.contract': contract,

@@ -10,10 +10,14 @@ import { otlpSetting } from './setting.js';
 import { SpanIds } from './span-ids.js';
 import { traceSpans } from './trace-spans.js';
 
+const DEFAULT_GRPC_PORT = 4317;
+const DEFAULT_HTTP_PORT = 4318;
+const LOWEST_HTTP_STATUS = 100;
+
 /** Returns the endpoint as messages show it. The path is omitted, because some vendors put the token there. */
-function endpointFor(protocol: string): string {
+function printableEndpoint(protocol: string): string {
   const url = otlpSetting('ENDPOINT');
-  if (url === undefined) return `http://localhost:${protocol === 'grpc' ? 4317 : 4318}`;
+  if (url === undefined) return `http://localhost:${protocol === 'grpc' ? DEFAULT_GRPC_PORT : DEFAULT_HTTP_PORT}`;
   return /^https?:/.test(url) && URL.canParse(url) ? new URL(url).origin : 'the address in OTEL_EXPORTER_OTLP_ENDPOINT';
 }
 
@@ -29,8 +33,8 @@ function describeError(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return describeError(error.errors[0]);
   if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
   if (!(error instanceof Error)) return String(error);
-  // A gRPC error has a code below 100, and its message already begins with that code.
-  return 'code' in error && Number(error.code) >= 100 ? `HTTP ${error.code} ${error.message}` : error.message;
+  // The `code` is an HTTP status, or a smaller gRPC code. The message of a gRPC error already begins with its code.
+  return 'code' in error && Number(error.code) >= LOWEST_HTTP_STATUS ? `HTTP ${error.code} ${error.message}` : error.message;
 }
 
 function adviceFor(reason: string): string {
@@ -39,7 +43,7 @@ function adviceFor(reason: string): string {
   return 'start an OpenTelemetry collector there, or set OTEL_EXPORTER_OTLP_ENDPOINT';
 }
 
-/** Appends advice to a reason, unless it already has some. */
+/** Appends advice to a reason, unless the reason already has a sentence with "Please". */
 function withAdvice(reason: string): string {
   return reason.includes('Please') ? reason : `${reason.replace(/\.$/, '')}. Please ${adviceFor(reason)}.`;
 }
@@ -52,23 +56,23 @@ function withAdvice(reason: string): string {
 export async function sendTrace(assessment: Assessment): Promise<string> {
   const { document, view } = assessment;
   const protocol = otlpSetting('PROTOCOL') ?? 'http/protobuf';
-  const endpoint = endpointFor(protocol);
+  const endpoint = printableEndpoint(protocol);
   const sdk = collectWarnings();
-  let sent = 0;
+  let sentSpans = 0;
   try {
     const exporter = await exporterFor(protocol);
     try {
       for (const batch of batches(traceSpans(assessment))) {
         await exportBatch(exporter, batch);
-        sent += batch.length;
+        sentSpans += batch.length;
       }
     } finally {
       await exporter.shutdown();
     }
   } catch (cause) {
-    const after = sent === 0 ? '' : ` after ${plural(sent, 'span')}`;
+    const progressNote = sentSpans === 0 ? '' : ` after ${plural(sentSpans, 'span')}`;
     const lines = [
-      `Failed to send the trace to ${endpoint}${after}: ${withAdvice(describeError(cause))}`,
+      `Failed to send the trace to ${endpoint}${progressNote}: ${withAdvice(describeError(cause))}`,
       ...sdk.warnings,
       ...(document.record === null ? [] : [`To send it again: aisbf-check judge ${document.record} --report otlp`]),
     ];
@@ -78,5 +82,5 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
   }
   const { traceIds } = new SpanIds(view.record);
   const traces = `${traceIds.length === 1 ? 'trace' : 'traces'} ${traceIds.join(', ')}`;
-  return [`Sent ${plural(sent, 'span')} to ${endpoint}: ${traces}`, ...sdk.warnings].join('\n');
+  return [`Sent ${plural(sentSpans, 'span')} to ${endpoint}: ${traces}`, ...sdk.warnings].join('\n');
 }

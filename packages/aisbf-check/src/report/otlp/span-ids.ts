@@ -4,9 +4,14 @@ import { parseTraceParent } from '@opentelemetry/core';
 import type { Observation } from '../../model/observation.js';
 import type { RunRecord } from '../../record/events.js';
 
+const TRACE_ID_DIGITS = 32;
+const SPAN_ID_DIGITS = 16;
+
 const digest = (text: string, digits: number): string => hash('sha256', text, 'hex').slice(0, digits);
 
-const contextIn = ({ traceparent }: Observation): SpanContext | null => (traceparent === undefined ? null : parseTraceParent(traceparent));
+/** Returns the ids that a probe sent in its `traceparent` header. An observation is one recorded probe with its response. */
+const sentContextOf = ({ traceparent }: Observation): SpanContext | null =>
+  traceparent === undefined ? null : parseTraceParent(traceparent);
 
 /**
  * Provides the ids of a run's spans. A probe keeps the ids that it sent in its `traceparent` header, so that the node's spans join our trace. All other
@@ -17,8 +22,9 @@ export class SpanIds {
   readonly traceIds: readonly [string, ...string[]];
 
   constructor({ started, observations }: Pick<RunRecord, 'started' | 'observations'>) {
-    const [first, ...others] = new Set(observations.flatMap((observation) => contextIn(observation)?.traceId ?? []));
-    this.traceIds = [first ?? digest(`${started.cluster.name} ${started.seed} ${started.at}`, 32), ...others];
+    const sentTraceIds = observations.map((observation) => sentContextOf(observation)?.traceId).filter((id) => id !== undefined);
+    const [first, ...others] = new Set(sentTraceIds);
+    this.traceIds = [first ?? digest(`${started.cluster.name} ${started.seed} ${started.at}`, TRACE_ID_DIGITS), ...others];
   }
 
   /** Returns the context of the root span in one of the run's traces. */
@@ -28,12 +34,13 @@ export class SpanIds {
 
   /** Returns the context of a probe's span. `index` is the position of the observation in the record. */
   probe(observation: Observation, index: number): SpanContext {
-    return contextIn(observation) ?? hashedContext(this.traceIds[0], `${index} ${observation.question.key}`);
+    const { question: request } = observation;
+    return sentContextOf(observation) ?? hashedContext(this.traceIds[0], `${index} ${request.key}`);
   }
 }
 
 const hashedContext = (traceId: string, text: string): SpanContext => ({
   traceId,
-  spanId: digest(`${traceId} ${text}`, 16),
+  spanId: digest(`${traceId} ${text}`, SPAN_ID_DIGITS),
   traceFlags: TraceFlags.SAMPLED,
 });

@@ -17,7 +17,7 @@ export interface PastSpan {
   readonly events?: readonly TimedEvent[];
 }
 
-/** Further links are dropped and counted. The SDK has the same limit. */
+/** A span keeps at most this many links, and only counts the others. The OpenTelemetry SDK has the same limit. */
 const MAX_LINKS = 128;
 
 /** The producer of a run's spans. Exporters group spans by the identity of these objects, so all spans must share them. */

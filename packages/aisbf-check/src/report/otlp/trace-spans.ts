@@ -25,12 +25,13 @@ function resourceOf({ tool, cluster }: RunStarted): Resource {
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-/**
- * Whether a probe was really sent. A withheld probe was not. In a traced run, neither was an HTTP probe without a `traceparent`: its target was
- * already known to be unreachable.
- */
-const wasSent = ({ question, outcome, traceparent }: Observation, isTraced: boolean): boolean =>
-  outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !(isTraced && question.kind === 'http' && traceparent === undefined));
+/** Whether a probe was really sent. An observation is one recorded probe with its outcome: answered, unanswered, or withheld (never sent). */
+function wasSent({ question: request, outcome, traceparent }: Observation, isTraced: boolean): boolean {
+  if (outcome.kind !== 'unanswered') return outcome.kind === 'answered';
+  // In a traced run, every HTTP request gets a `traceparent`. A probe without one was dropped, because its target was known to be unreachable.
+  const wasDropped = isTraced && request.kind === 'http' && traceparent === undefined;
+  return !wasDropped;
+}
 
 /** Returns the time range that covers the run and all its requests, in milliseconds since the epoch. */
 function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>): { readonly fromMs: number; readonly toMs: number } {
@@ -44,9 +45,9 @@ function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>):
   return { fromMs, toMs };
 }
 
-/** Yields the spans of a run: the root span first, and then one for each probe that was sent. */
+/** Yields the OpenTelemetry spans of a run: the root span first, and then one for each probe that was sent. */
 export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
-  const { record, cells, seen } = assessment.view;
+  const { record, cells: testCases, seen: lastObservationByKey } = assessment.view;
   const { started, observations } = record;
   const ids = new SpanIds(record);
   const isTraced = observations.some(({ traceparent }) => traceparent !== undefined);
@@ -58,16 +59,19 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const producer = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
   const times = timesOf(assessment, contexts.keys());
   for (const traceId of ids.traceIds) {
-    const run = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(seen.get(key)));
+    const run = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(lastObservationByKey.get(key)));
     yield readableSpan(run, producer);
   }
+  // Some probes consist of several requests. The span of such an outer probe is the parent of the spans of its requests.
   const outerProbeOf = outerProbes(observations);
-  const usageByKey = probeUsageByKey(cells);
+  // The usage of a probe lists the checks that read its response, and the test cases whose result it `decided`.
+  const usageByKey = probeUsageByKey(testCases);
   for (const [observation, context] of contexts) {
-    const { key } = observation.question;
-    const usage = usageByKey.get(key);
+    const { question: request } = observation;
+    const usage = usageByKey.get(request.key);
     // If a probe was sent several times, only its last response decides test cases.
-    const usageOfAttempt = usage === undefined || seen.get(key) === observation ? usage : { ...usage, decided: [] };
+    const isLastAttempt = lastObservationByKey.get(request.key) === observation;
+    const usageOfAttempt = usage === undefined || isLastAttempt ? usage : { ...usage, decided: [] };
     const outerContext = contextOf(outerProbeOf.get(observation));
     const parent = outerContext?.traceId === context.traceId ? outerContext : ids.run(context.traceId);
     yield readableSpan(probeSpan(observation, { context, parent }, usageOfAttempt, started.cluster), producer);

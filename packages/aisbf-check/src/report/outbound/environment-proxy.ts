@@ -6,8 +6,11 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { FROM_ENVIRONMENT, PROXY_VARIABLES, resolveProxy } from '../../cluster-file/proxy-setting.js';
 import { type Failure, ServiceError } from './service-error.js';
 
+// Requests to outside services, such as alerts, use the HTTP proxy that the environment variables name. This file finds and contacts that proxy.
+
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** Parses the proxy variables, as `--proxy env` does. That setting names no file, so `folder` and `readFile` are placeholders. */
 const proxySettingOf = (env: Environment) => resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
 
 /** Lists proxy variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. They may be meant for other programs, so they must not block an alert. */
@@ -16,7 +19,8 @@ export const unusableProxyVariables = (env: Environment): readonly string[] =>
 
 /** Returns the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY select for an address, or undefined for a direct connection. */
 export function environmentProxy(address: string, env: Environment): ProxyServer | undefined {
-  const setting = proxySettingOf({ ...env, ...Object.fromEntries(unusableProxyVariables(env).map((name) => [name, undefined])) });
+  const unsetVariables = Object.fromEntries(unusableProxyVariables(env).map((name) => [name, undefined]));
+  const setting = proxySettingOf({ ...env, ...unsetVariables });
   return setting.ok ? proxyFor(address, setting.value) : undefined;
 }
 
@@ -30,8 +34,9 @@ export function requestToProxy(
   const requestOptions = { ...options, headers: { ...headers, ...credentials }, agent: false };
   const { protocol, hostname } = new URL(url);
   if (protocol === 'http:') return plainRequest(url, requestOptions);
-  // The proxy's certificate is for its own name, not for that in the Host header.
-  return tlsRequest(url, { ...requestOptions, servername: hostname.startsWith('[') || isIP(hostname) !== 0 ? '' : hostname });
+  // The proxy's certificate is for its own name, not for the name in the Host header. An IP address is not a valid TLS server name.
+  const isIpAddress = hostname.startsWith('[') || isIP(hostname) !== 0;
+  return tlsRequest(url, { ...requestOptions, servername: isIpAddress ? '' : hostname });
 }
 
 /** Creates an error about the proxy. `problem` completes the sentence "the proxy URL ...", for example with `is unreachable`. */

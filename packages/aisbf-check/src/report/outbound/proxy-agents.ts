@@ -16,6 +16,7 @@ function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | unde
     request.on('timeout', () => request.destroy(new Error('timed out')));
     request.on('error', (cause) => reject(proxyFailure(proxy, `does not respond (${causeOf(cause)})`, { cause, isTemporary: true })));
     request.on('connect', ({ statusCode = 0 }, socket) => {
+      // The time-out applies only to connecting, so 0 switches it off for the open tunnel.
       if (statusCode >= 200 && statusCode < 300) return resolve(socket.setTimeout(0));
       socket.destroy();
       reject(proxyRefusal(proxy, host, statusCode));
@@ -29,7 +30,8 @@ function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: A
   const connect = agent.createConnection.bind(agent);
   const isTls = agent instanceof TlsAgent;
   agent.createConnection = (options, done) => {
-    const host = `${isIPv6(options.host ?? '') ? `[${options.host}]` : options.host}:${options.port}`;
+    const hostname = isIPv6(options.host ?? '') ? `[${options.host}]` : options.host;
+    const host = `${hostname}:${options.port}`;
     const proxy = environmentProxy(`${isTls ? 'https' : 'http'}://${host}`, env);
     if (proxy === undefined) return connect(options, done);
     const addTlsIfNeeded = (socket: Duplex): Duplex => {

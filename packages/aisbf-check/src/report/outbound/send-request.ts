@@ -17,9 +17,10 @@ import { causeOf, ServiceError } from './service-error.js';
 const TIMEOUT_MS = 10_000;
 const MAX_REDIRECTS = 5;
 const MAX_BODY_LENGTH = 32 * 1024 * 1024;
+/** An error message quotes at most this many characters of a response. */
 const MAX_QUOTE_LENGTH = 200;
 
-/** An HTTP request to an outside service. */
+/** An HTTP request to a service outside the cluster, such as Slack or PagerDuty. */
 export interface ServiceRequest {
   readonly method: string;
   /** Header names must be in lower case. */
@@ -27,7 +28,7 @@ export interface ServiceRequest {
   readonly body?: string | undefined;
 }
 
-/** The settings that all requests of one delivery share. */
+/** The settings that all requests for one message share. */
 export interface SendContext {
   readonly env: Environment;
   readonly signal: AbortSignal;
@@ -47,9 +48,10 @@ const forwardingProxy = (url: URL, env: Environment): ProxyServer | undefined =>
 
 function startRequest(url: URL, { method, headers: requestHeaders }: ServiceRequest, { env, signal }: SendContext): ClientRequest {
   const login = `${decoded(url.username)}:${decoded(url.password)}`;
+  const hasLogin = login !== ':';
   const headers = {
     'user-agent': 'aisbf-check',
-    ...(login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
+    ...(hasLogin ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {}),
     ...requestHeaders,
   };
   const path = `${url.origin}${url.pathname}${url.search}`;
@@ -105,9 +107,11 @@ function rejectionError(url: URL, { status, headers, body }: Reply, { env, redac
   const wait = [403, 429, 503].includes(status) ? retryAfterMs(headers, body) : undefined;
   const text = redact(body).trim();
   // Error pages repeat the path or the query, which hold a webhook's secret.
-  const safe = maskUrl(text, url);
-  const [line = ''] = (safe.startsWith('{') ? safe.replace(/\s+/g, ' ') : safe).split(/\r?\n/, 1);
-  const quote = status < 400 ? 'a redirect' : line.slice(0, MAX_QUOTE_LENGTH);
+  const masked = maskUrl(text, url);
+  // JSON is joined into one line, because its first line may be only a brace.
+  const quotable = masked.startsWith('{') ? masked.replace(/\s+/g, ' ') : masked;
+  const [firstLine = ''] = quotable.split(/\r?\n/, 1);
+  const quote = status < 400 ? 'a redirect' : firstLine.slice(0, MAX_QUOTE_LENGTH);
   const messageParts = [
     `HTTP ${status}`,
     quote === '' ? '' : ` (${quote})`,
@@ -118,14 +122,17 @@ function rejectionError(url: URL, { status, headers, body }: Reply, { env, redac
   return new ServiceError(messageParts.join(''), { status, isTemporary, retryAfterMs: wait });
 }
 
-function httpUrl(address: string, base?: string): URL {
+function parseHttpUrl(address: string, base?: string): URL {
   const url = URL.canParse(address, base) ? new URL(address, base) : undefined;
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url;
   throw new ServiceError('not a valid address: it must begin with https:// or http://');
 }
 
-/** A POST does not follow 301 or 302. It would become a GET, and a login page would then count as a delivered message. */
-const isFollowed = (status: number, method: string): boolean => [307, 308, ...(method === 'POST' ? [] : [301, 302])].includes(status);
+/** Whether to follow a redirect. A POST does not follow 301 or 302: it would become a GET, and a login page would then count as a delivered message. */
+function shouldFollow(status: number, method: string): boolean {
+  if (status === 307 || status === 308) return true;
+  return method !== 'POST' && (status === 301 || status === 302);
+}
 
 /**
  * Sends one request to an outside service, through the proxy of the environment. It follows redirects, but sends `authorization` only to the original origin.
@@ -133,16 +140,16 @@ const isFollowed = (status: number, method: string): boolean => [307, 308, ...(m
  * @throws {ServiceError}
  */
 export async function sendRequest(address: string, request: ServiceRequest, context: SendContext): Promise<string> {
-  let url = httpUrl(address);
+  let url = parseHttpUrl(address);
   const { origin } = url;
-  const { authorization: _, ...anonymous } = request.headers;
+  const { authorization: _, ...headersWithoutLogin } = request.headers;
   for (let redirects = 0; ; redirects += 1) {
-    const reply = await sendOnce(url, url.origin === origin ? request : { ...request, headers: anonymous }, context);
+    const reply = await sendOnce(url, url.origin === origin ? request : { ...request, headers: headersWithoutLogin }, context);
     const { status, headers } = reply;
     // 303 means that the request was processed, and that its result is at another address.
     if (status < 300 || status === 303) return reply.body;
-    if (!isFollowed(status, request.method) || headers.location === undefined || redirects === MAX_REDIRECTS)
-      throw rejectionError(url, reply, context);
-    url = httpUrl(headers.location, url.href);
+    const mayFollow = shouldFollow(status, request.method) && redirects < MAX_REDIRECTS;
+    if (!mayFollow || headers.location === undefined) throw rejectionError(url, reply, context);
+    url = parseHttpUrl(headers.location, url.href);
   }
 }

@@ -6,7 +6,7 @@ export interface Failure extends ErrorOptions {
   readonly isTemporary?: boolean;
   /** How long the service wants us to wait. */
   readonly retryAfterMs?: number | undefined;
-  /** The text that follows "Please" in the message. It is set if the cause lies outside the service's own settings, for example at a proxy. */
+  /** What the user should do, such as `check HTTPS_PROXY`. It is set if the service's own settings are not at fault, for example if a proxy failed. */
   readonly advice?: string | undefined;
 }
 
@@ -28,6 +28,8 @@ export function causeOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
 }
 
-/** Returns `CAUSE. Please ADVICE`. The error's own advice takes precedence over `advice`. */
-export const causeAndAdvice = (error: unknown, advice: string): string =>
-  `${causeOf(error)}. Please ${(error instanceof ServiceError ? error.failure.advice : undefined) ?? advice}`;
+/** Returns `CAUSE. Please ADVICE`. `defaultAdvice` applies if the error has no advice of its own. */
+export function causeAndAdvice(error: unknown, defaultAdvice: string): string {
+  const ownAdvice = error instanceof ServiceError ? error.failure.advice : undefined;
+  return `${causeOf(error)}. Please ${ownAdvice ?? defaultAdvice}`;
+}

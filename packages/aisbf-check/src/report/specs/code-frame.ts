@@ -1,6 +1,8 @@
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 
-/** A spec in flow style or JSON can be one very long line. */
+// Shows the lines of a spec (a test that the user wrote in YAML) at which it failed. A `ShortForm` is a spec without steps in the cluster file.
+
+/** Longer lines are cut, because a spec in YAML's flow style or in JSON can be one very long line. */
 const MAX_LINE_LENGTH = 110;
 const CHARACTERS_BEFORE_CARET = 40;
 
@@ -13,19 +15,22 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
   const offset = Math.min(Math.max(0, column - 1), line.length);
   const start = line.length <= MAX_LINE_LENGTH ? 0 : Math.max(0, offset - CHARACTERS_BEFORE_CARET);
   const end = start + MAX_LINE_LENGTH;
-  const before = start === 0 ? '' : '…';
-  return { text: `${before}${line.slice(start, end)}${end < line.length ? '…' : ''}`, offset: before.length + offset - start };
+  const prefix = start === 0 ? '' : '…';
+  const suffix = end < line.length ? '…' : '';
+  return { text: `${prefix}${line.slice(start, end)}${suffix}`, offset: prefix.length + offset - start };
 }
 
 /**
- * Renders a code frame: the first lines of the spec and of its step, then the failed line with a caret. The lines come from the record, because the file
- * may have changed or be on another machine. Returns undefined for an exported record, which has no source lines.
+ * Renders a code frame: the first line of the spec, the first line of the failed step, and then the failed line with a caret. The lines come from
+ * the run record, because the file may have changed or be on another machine. Returns undefined for an exported record, which has no source lines.
  */
 export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
   if (failed.text === '') return undefined;
   const steps = 'steps' in spec ? [...spec.steps, ...spec.cleanup] : [];
-  const step = steps.findLast(({ at }) => at.line <= failed.line)?.at;
-  const above = [spec.at, ...(step === undefined || step.line <= spec.at.line ? [] : [step])].filter(({ line }) => line < failed.line);
+  const stepStart = steps.findLast(({ at }) => at.line <= failed.line)?.at;
+  const hasStepOnOwnLine = stepStart !== undefined && stepStart.line > spec.at.line;
+  const starts = hasStepOnOwnLine ? [spec.at, stepStart] : [spec.at];
+  const above = starts.filter(({ line }) => line < failed.line);
   const width = String(failed.line).length;
   const row = (mark: string, number: string, text: string): string => `${mark} ${number.padStart(width)} | ${text}`.trimEnd();
   const { text, offset } = excerpt(failed);

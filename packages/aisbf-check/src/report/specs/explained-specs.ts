@@ -6,25 +6,27 @@ import { casesBySpec, isSpecCase } from './spec-cases.js';
 
 interface FindingsWithCauses {
   readonly findings: readonly Finding[];
+  /** Each cause pairs a finding with the ids of the test cases that it explains. */
   readonly causes: readonly Cause[];
 }
 
-/** Returns a copy of the diagnosis in which each finding lists the names of the specs whose failures it explains. */
+/** Returns a copy of the diagnosis in which each finding lists the specs (tests that the user wrote in YAML) whose failures it explains. */
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
-  const notPassed = casesBySpec(view).flatMap(({ spec, cases }) =>
-    cases.filter((testCase) => isSpecCase(testCase) && testCase.verdict.status !== 'pass').map(({ id }) => [id, spec.name] as const),
-  );
-  if (notPassed.length === 0) return diagnosis;
-  const specOfCase = new Map(notPassed);
-  const extended = new Map<Finding, Finding>();
-  for (const { finding, cells } of diagnosis.causes) {
-    const specs = uniq(cells.flatMap((id) => specOfCase.get(id) ?? []));
-    if (specs.length > 0) extended.set(finding, { ...finding, specs });
+  const specNameByCase = new Map<string, string>();
+  for (const { spec, cases } of casesBySpec(view)) {
+    const notPassed = cases.filter(isSpecCase).filter(({ verdict: result }) => result.status !== 'pass');
+    for (const { id } of notPassed) specNameByCase.set(id, spec.name);
   }
-  const extend = (finding: Finding): Finding => extended.get(finding) ?? finding;
+  if (specNameByCase.size === 0) return diagnosis;
+  const findingsWithSpecs = new Map<Finding, Finding>();
+  for (const { finding, cells: caseIds } of diagnosis.causes) {
+    const specs = uniq(caseIds.map((id) => specNameByCase.get(id)).filter((name) => name !== undefined));
+    if (specs.length > 0) findingsWithSpecs.set(finding, { ...finding, specs });
+  }
+  const withSpecs = (finding: Finding): Finding => findingsWithSpecs.get(finding) ?? finding;
   return {
     ...diagnosis,
-    findings: diagnosis.findings.map(extend),
-    causes: diagnosis.causes.map((cause) => ({ ...cause, finding: extend(cause.finding) })),
+    findings: diagnosis.findings.map(withSpecs),
+    causes: diagnosis.causes.map((cause) => ({ ...cause, finding: withSpecs(cause.finding) })),
   };
 }

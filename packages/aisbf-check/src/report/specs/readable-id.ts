@@ -3,9 +3,18 @@ import { SPECS_CHECK } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { specTestName } from './test-name.js';
 
-/** Makes a stored test case id readable. The id of a spec's test becomes its name, and every other id stays as it is. */
+const NO_LENGTH_LIMIT = Number.POSITIVE_INFINITY;
+
+/** The fields of an id are percent-encoded, and `-` stands for an absent field. */
+const decodeField = (field: string): string | undefined => (field === '-' ? undefined : decodeURIComponent(field));
+
+/**
+ * Makes a test case id readable. For a spec (a test that the user wrote in YAML) it returns a name such as `login works > on aisbf-1 as shop`.
+ * Every other id stays as it is.
+ */
 export function readableCaseId(id: CaseId): string {
   if (!id.startsWith(`${SPECS_CHECK}/`)) return id;
-  const [, node, identity, , entry, part, vantage] = id.split('/').map((field) => (field === '-' ? undefined : decodeURIComponent(field)));
-  return part === undefined ? id : oneLine(specTestName({ node, identity, entry, part, vantage }), Number.POSITIVE_INFINITY);
+  // `entry` is `direct` or `balancer`, `part` is the name of the spec, and `vantage` names the machine that sent the probes.
+  const [_check, node, identity, _route, entry, part, vantage] = id.split('/').map(decodeField);
+  return part === undefined ? id : oneLine(specTestName({ node, identity, entry, part, vantage }), NO_LENGTH_LIMIT);
 }

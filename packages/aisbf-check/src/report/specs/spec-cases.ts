@@ -5,29 +5,41 @@ import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
+/*
+ * Links the test cases of a run to the specs that they come from. A spec is a test that the user wrote in YAML. A short form is a `routes` or
+ * `consistency` item of the cluster file, which reports show like a spec. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
+ */
+
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
 
-/** Indexes the specs of a run by name. Each vantage point of a merged run may have had different spec files. */
-const specsByName = oncePer(
-  (view: RunView): ReadonlyMap<string, Spec> =>
-    new Map([view, ...(view.vantages ?? [])].flatMap(({ ctx }) => ctx.cluster.specs ?? []).map((spec) => [spec.name, spec])),
-);
+/** Returns the cluster of a run. A merged run adds the cluster of each machine (vantage) that took part, because their files may differ. */
+const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
+
+/** Indexes the specs of a run by name. `oncePer` caches the result for each run. */
+const specsByName = oncePer((view: RunView): ReadonlyMap<string, Spec> => {
+  const specs = clustersOf(view).flatMap((cluster) => cluster.specs ?? []);
+  return new Map(specs.map((spec) => [spec.name, spec]));
+});
 
 /** Returns the spec that a test case belongs to, or undefined for a test case of another check. */
-export const specOf = (testCase: JudgedCase, view: RunView): Spec | undefined =>
-  isSpecCase(testCase) ? specsByName(view).get(testCase.cell.part ?? '') : undefined;
+export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
+  if (!isSpecCase(testCase)) return undefined;
+  const { part: specName } = testCase.cell;
+  return specName === undefined ? undefined : specsByName(view).get(specName);
+}
 
-/** A short form is a route or consistency item of the cluster file. Reports show it like a spec. */
-const shortFormsByName = oncePer(
-  (view: RunView): ReadonlyMap<string, ShortForm> =>
-    new Map([view, ...(view.vantages ?? [])].flatMap(({ ctx }) => ctx.cluster.shortForms ?? []).map((form) => [form.name, form])),
-);
+const shortFormsByName = oncePer((view: RunView): ReadonlyMap<string, ShortForm> => {
+  const shortForms = clustersOf(view).flatMap((cluster) => cluster.shortForms ?? []);
+  return new Map(shortForms.map((form) => [form.name, form]));
+});
 
-/** Returns the spec, route or consistency item that a test case belongs to, if the record says where it is written. */
+/** Returns the spec or short form that a test case belongs to. Returns undefined if the run record has neither. */
 export function specOrShortFormOf(testCase: JudgedCase, view: RunView): Spec | ShortForm | undefined {
   if (isSpecCase(testCase)) return specOf(testCase, view);
   const shortForms = shortFormsByName(view);
-  return shortForms.size === 0 ? undefined : shortForms.get(declaredSpecNameOf(view.ctx.cluster, testCase.cell) ?? '');
+  if (shortForms.size === 0) return undefined;
+  const name = declaredSpecNameOf(view.ctx.cluster, testCase.cell);
+  return name === undefined ? undefined : shortForms.get(name);
 }
 
 export interface SpecCases {
@@ -35,19 +47,29 @@ export interface SpecCases {
   readonly cases: readonly JudgedCase[];
 }
 
+/** The group of the test cases that belong to no spec. */
+const NO_SPEC = '';
+
 /** Returns each spec that has test cases in this run, with those test cases. Specs come in file order, followed by the short forms. */
 export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
-  const byName = groupedBy(all.length === 0 ? [] : view.cells, (testCase) => specOrShortFormOf(testCase, view)?.name ?? '');
+  if (all.length === 0) return [];
+  const { cells: testCases } = view;
+  const byName = groupedBy(testCases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
   return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];
   });
 });
 
-/** Returns the position of the expectation that a test did not meet, or else that of its spec. */
+/** Returns the position of the expectation that a test did not meet. If that is unknown, it returns the position of the spec. */
 export function failedAt(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
-  if ('keys' in spec) return spec.keys[failedKeyOf(cell, verdict.data['unmet']) ?? ''] ?? spec.at;
+  if ('keys' in spec) {
+    // Only a short form has `keys`, which hold the position of each of its YAML keys.
+    const failedKey = failedKeyOf(cell, verdict.data['unmet']);
+    const keyPosition = failedKey === undefined ? undefined : spec.keys[failedKey];
+    return keyPosition ?? spec.at;
+  }
   const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
   return line === undefined ? spec.at : { line, column, text: sourceLine };
 }

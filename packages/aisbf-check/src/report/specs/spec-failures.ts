@@ -7,6 +7,11 @@ import { codeFrame } from './code-frame.js';
 import { casesBySpec, failedAt, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
+/*
+ * Collects what reports show about failed specs. A spec is a test that the user wrote in YAML, and a `ShortForm` is a spec without steps in the
+ * cluster file. A spec has a test for each node and identity. Each is a `JudgedCase`: a test case (`cell`) with its result (`verdict`).
+ */
+
 /** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
 export interface SpecFailure {
   readonly spec: Spec | ShortForm;
@@ -37,17 +42,19 @@ const MAX_TEXT_LENGTH = 1_000;
 
 /**
  * Groups the failed tests of specs by their position, followed by the inconclusive ones.
- * @param separately true gives each test an entry of its own
+ * @param separately true puts each test into a group of its own
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
-  const keyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
+  // `unmet` names the failed expectation of a short form, whose result has no line.
+  const groupKeyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
     separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
-  return (['fail', 'unknown'] as const).flatMap((status) =>
+  const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
       const withStatus = cases.filter(({ verdict }) => verdict.status === status);
-      return [...groupedBy(withStatus, keyOf).values()].flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
-    }),
-  );
+      const groups = [...groupedBy(withStatus, groupKeyOf).values()];
+      return groups.flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
+    });
+  return [...failuresWith('fail'), ...failuresWith('unknown')];
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
@@ -55,7 +62,7 @@ function targetsOf(cases: readonly JudgedCase[]): string {
   return `${shown.join(', ')}${cases.length > shown.length ? ` and ${cases.length - shown.length} more` : ''}`;
 }
 
-/** Nodes that fail at the same line may have returned different values. */
+/** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
   const byValue = [...groupedBy(cases, ({ verdict }) => specDataOf(verdict).received ?? '')].filter(([value]) => value !== '');
   return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, group]) => {
@@ -64,6 +71,7 @@ function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] 
   });
 }
 
+/** Builds the texts that describe a group of failed tests. */
 export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
   const { file = spec.file, expected, received } = specDataOf(first.verdict);
   const at = failedAt(spec, first);

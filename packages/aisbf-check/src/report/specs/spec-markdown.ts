@@ -5,14 +5,15 @@ import { MARKS, plural } from '../words.js';
 import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
 import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
 
-/** GitHub rejects a job summary of more than 1 MiB. */
+/** Rows and failures are limited, because GitHub rejects a job summary of more than 1 MiB. */
 const MAX_ROWS = 100;
 const MAX_FAILURES = 20;
 
 function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
+  const { verdict: firstResult } = failure.first;
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   return [
-    `#### ${MARKS[failure.first.verdict.status]} ${markdownText(failure.spec.name)}`,
+    `#### ${MARKS[firstResult.status]} ${markdownText(failure.spec.name)}`,
     markdownText(`${position} ${targets}`.trim()),
     ...(frame === undefined ? [] : [markdownCode(frame, 'text')]),
     fields.map(([label, text]) => `- ${label}: ${markdownText(text)}`).join('\n'),
@@ -20,13 +21,14 @@ function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
   ];
 }
 
-/** Renders the table of specs and their failures as Markdown. Returns an empty string for a run without specs. */
+/** Renders a table of the specs (tests that the user wrote in YAML) and their failures as Markdown. Returns an empty string for a run without specs. */
 export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document): string {
   if (specs === undefined) return '';
-  const { rows, rest } = specRows(specs, MAX_ROWS);
+  const { rows, rest: hiddenRowsNote } = specRows(specs, MAX_ROWS);
   const table = [
     ['', 'spec', 'result', 'latency', 'file'],
     ['---', '---', '---', '---', '---'],
+    // `convergence` says how long each node took to meet a step that polls.
     ...rows.map(({ spec, result, latency, convergence }) => [
       MARKS[spec.status],
       markdownText(spec.name),
@@ -38,10 +40,10 @@ export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document)
   const failures = specFailures(view);
   return [
     `### Specs: ${statusCounts(specs)}`,
-    // Skipped specs are normally counted in the headline, but a failed run has none.
+    // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline.
     verdict === 'fail' ? lackingPermissionText(specs) : '',
     table.map(markdownRow).join('\n'),
-    rest,
+    hiddenRowsNote,
     ...failures.slice(0, MAX_FAILURES).flatMap((failure) => renderFailure(failure, view)),
     failures.length > MAX_FAILURES ? `… and ${plural(failures.length - MAX_FAILURES, 'more failure')} of specs` : '',
   ]

@@ -4,14 +4,14 @@ import { plural } from '../words.js';
 import { WORST_FIRST, worstFirst } from '../worst-first.js';
 import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 
-/** One spec in a list, as plain text. Each format escapes it in its own way. */
+/** The row of one spec (a test that the user wrote in YAML) in a report, as plain text. Each report format escapes it in its own way. */
 export interface SpecRow {
   readonly spec: SpecSummary;
   /** For example `4 passed`, `1 of 4 failed` or `skipped: needs --allow spends`. */
   readonly result: string;
   /** For example `48–61 ms`. It is empty if nothing was sent. */
   readonly latency: string;
-  /** For example `met after 340 ms on aisbf-3, 120 ms on aisbf-2`. It is empty for a spec without `within`. */
+  /** How long each node took to meet a step that polls (`within`), such as `met after 340 ms on aisbf-3`. It is empty without such a step. */
   readonly convergence: string;
 }
 
@@ -25,6 +25,7 @@ export const STATUS_WORDS: Readonly<Record<ResultStatus, string>> = {
 
 const MAX_NODES_IN_ROW = 8;
 
+/** Describes the result of a spec. A spec has one test for each node and identity, and its status is the worst of their statuses. */
 function resultText({ status, severity, tests }: SpecSummary): string {
   const matching = tests.filter((test) => test.status === status);
   const share = matching.length === tests.length ? '' : `${matching.length} of ${tests.length} `;
@@ -32,15 +33,20 @@ function resultText({ status, severity, tests }: SpecSummary): string {
     const flaky = matching.filter((test) => test.flaky).length;
     return `${matching.length} passed${flaky === 0 ? '' : `, ${flaky} flaky`}`;
   }
-  if (status === 'fail' || status === 'unknown')
-    return `${matching.length} of ${tests.length} ${STATUS_WORDS[status]}${status === 'fail' && severity === 'warning' ? ' (warning)' : ''}`;
+  if (status === 'fail' || status === 'unknown') {
+    const warningNote = status === 'fail' && severity === 'warning' ? ' (warning)' : '';
+    return `${matching.length} of ${tests.length} ${STATUS_WORDS[status]}${warningNote}`;
+  }
   const [first] = matching;
-  const reason = first?.allow === undefined ? (first?.reason ?? '').replace(/^skipped:? /, '') : `needs --allow ${first.allow}`;
+  const reasonWithoutPrefix = (first?.reason ?? '').replace(/^skipped:? /, '');
+  const reason = first?.allow === undefined ? reasonWithoutPrefix : `needs --allow ${first.allow}`;
   return `${share}${STATUS_WORDS[status]}: ${reason}`;
 }
 
+/** Returns the range of the tests' latencies, such as `48–61 ms`. */
 export function latencyText(tests: readonly SpecTestSummary[]): string {
-  const times = tests.flatMap(({ latencyMs }) => (latencyMs === null ? [] : [Math.round(latencyMs)])).sort((a, b) => a - b);
+  const latencies = tests.map(({ latencyMs }) => latencyMs).filter((ms) => ms !== null);
+  const times = latencies.map((ms) => Math.round(ms)).sort((a, b) => a - b);
   const [fastest, slowest] = [times[0], times.at(-1)];
   if (fastest === undefined) return '';
   return fastest === slowest ? `${fastest} ms` : `${fastest}–${slowest} ms`;
@@ -60,7 +66,8 @@ export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Nu
 /** Counts specs by status, such as `2 failed, 10 passed`. */
 export function statusCounts(specs: readonly SpecSummary[]): string {
   const counts: Partial<Record<ResultStatus, number>> = countBy(specs, ({ status }) => status);
-  return WORST_FIRST.flatMap((status) => (counts[status] === undefined ? [] : [`${counts[status]} ${STATUS_WORDS[status]}`])).join(', ');
+  const presentStatuses = WORST_FIRST.filter((status) => counts[status] !== undefined);
+  return presentStatuses.map((status) => `${counts[status]} ${STATUS_WORDS[status]}`).join(', ');
 }
 
 /** Returns the rows of at most `limit` specs, failing ones first. `rest` is a sentence that counts the other specs. */
@@ -80,7 +87,8 @@ export function specRows(specs: readonly SpecSummary[], limit: number): { readon
 
 /** Returns a text such as `4 specs skipped: they need --allow spends.`, or an empty string if no spec lacks a permission. */
 export function lackingPermissionText(specs: readonly SpecSummary[] = []): string {
-  const needed = specs.flatMap(({ tests }) => tests.find(({ allow }) => allow !== undefined)?.allow ?? []);
+  const missingPermissionOf = ({ tests }: SpecSummary) => tests.find(({ allow }) => allow !== undefined)?.allow;
+  const needed = specs.map(missingPermissionOf).filter((allow) => allow !== undefined);
   return Object.entries(countBy(needed, (allow) => allow))
     .map(([allow, count]) => `${plural(count, 'spec')} skipped: ${count === 1 ? 'it needs' : 'they need'} --allow ${allow}.`)
     .join(' ');

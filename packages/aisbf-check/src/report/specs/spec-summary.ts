@@ -6,12 +6,16 @@ import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
 import { casesBySpec, failedAt, specDataOf } from './spec-cases.js';
 
-/** The result of one spec on one target, as one identity. */
+// Summarises the specs (tests that the user wrote in YAML) for the JSON report.
+
+/** The result of one spec on one node or on the balancer, as one identity (a token of the cluster file). */
 export interface SpecTestSummary {
   readonly id: CaseId;
   readonly node?: string;
+  /** Whether the test went directly to a node, or through the balancer. */
   readonly entry?: 'direct' | 'balancer';
   readonly identity?: string;
+  /** The name of the machine that sent the probes, in a run that was merged from several machines. */
   readonly vantage?: string;
   readonly status: ResultStatus;
   /** The latency is null if the test was skipped. */
@@ -20,7 +24,7 @@ export interface SpecTestSummary {
   readonly flaky?: true;
   /** The permissions that a skipped test needs, as the value of `--allow`. */
   readonly allow?: string;
-  /** For a step with `within`: how long each node took to meet it. */
+  /** For a step that polls (`within`): how long each node took to meet its expectations. */
   readonly convergedAfterMs?: Readonly<Record<string, number>>;
   /** The expectation or step that failed. */
   readonly failure?: {
@@ -44,19 +48,23 @@ export interface SpecSummary {
   readonly tests: readonly SpecTestSummary[];
 }
 
-function durationOf({ evidence: [decisive = ''] }: TestResult, { seen }: RunView): number | undefined {
-  const durationMs = seen.get(decisive)?.durationMs;
+/** Returns the duration of the probe that decided a result. That probe's key comes first in the evidence. */
+function durationOf({ evidence: [probeKey] }: TestResult, { seen: observationsByKey }: RunView): number | undefined {
+  const durationMs = probeKey === undefined ? undefined : observationsByKey.get(probeKey)?.durationMs;
   return durationMs === undefined ? undefined : Math.round(durationMs);
 }
 
-function testSummary(spec: Spec | ShortForm, testCase: JudgedCase, view: RunView): SpecTestSummary {
-  const { id, verdict } = testCase;
-  const { node, entry, identity, vantage } = testCase.cell;
-  const { status, reason, flaky, data } = verdict;
-  const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(verdict);
-  const { line, column } = failedAt(spec, testCase);
-  const latencyMs = 'steps' in spec ? specDataOf(verdict).latencyMs : durationOf(verdict, view);
+/** Summarises one test. A `ShortForm` is a spec without steps in the cluster file, whose result has no latency of its own. */
+function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView): SpecTestSummary {
+  const { id, cell: testCase, verdict: result } = judged;
+  const { node, entry, identity, vantage } = testCase;
+  const { status, reason, flaky, data } = result;
+  const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(result);
+  const { line, column } = failedAt(spec, judged);
+  const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
+  // The result lists missing permissions as `spends and mutates`, but `--allow` takes `spends,mutates`.
   const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
+  const failure = { file, line, column, ...omitUndefined({ expected, received }) };
   return {
     id,
     ...omitUndefined({ node, entry, identity, vantage }),
@@ -66,15 +74,11 @@ function testSummary(spec: Spec | ShortForm, testCase: JudgedCase, view: RunView
     ...(flaky === true ? { flaky } : {}),
     ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),
     ...omitUndefined({ convergedAfterMs }),
-    ...(status === 'fail'
-      ? {
-          failure: { file, line, column, ...omitUndefined({ expected, received }) },
-        }
-      : {}),
+    ...(status === 'fail' ? { failure } : {}),
   };
 }
 
-/** Builds the `specs` list of the JSON document. */
+/** Builds the `specs` list of the JSON report. */
 export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
   casesBySpec(view).map(({ spec, cases }) => ({
     name: spec.name,
@@ -82,6 +86,6 @@ export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
     line: spec.at.line,
     tags: spec.tags,
     severity: spec.severity,
-    status: mergeStatuses(cases.map(({ verdict }) => verdict.status)) ?? 'not-applicable',
+    status: mergeStatuses(cases.map(({ verdict: result }) => result.status)) ?? 'not-applicable',
     tests: cases.map((testCase) => testSummary(spec, testCase, view)),
   }));

@@ -11,16 +11,21 @@ import type { Interim } from '../../probe/interim.js';
 import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js';
 import { collectEvidence } from './evidence.js';
 
-/** A definite finding names a cause and has no alternative. A correlation is only the best fit so far, and a later result may explain it. */
-const isDefinite = ({ finding, isCorrelation }: Cause): boolean =>
-  isCorrelation !== true && finding.culprits.length > 0 && finding.rivals.length === 0;
+// Diagnoses a run while it is still in progress, so that findings can be reported early. Each such diagnosis is called an inspection.
 
-/** A finding about specs is never certain early, because a later finding may explain it. So their test cases are left out. */
+/** A definite finding names a suspect and has no alternative. A mere correlation is not definite, because a later result may explain it. */
+function isDefinite({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
+  if (isCorrelation === true) return false;
+  return suspects.length > 0 && alternatives.length === 0;
+}
+
+/** Leaves out the specs (tests that the user wrote in YAML). A failed spec is never reported early, because a later finding may explain it. */
 function withoutSpecTests(record: Interim['record']): Interim['record'] {
   const { planned, started } = record;
   if (planned === undefined || started.cluster.specs === undefined) return record;
-  const cells = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
-  return { ...record, planned: { ...planned, cells }, observations: record.observations.filter(isGeneralEvidence) };
+  const testCases = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
+  // `isGeneralEvidence` drops the requests of specs, except those that built-in checks may draw conclusions from.
+  return { ...record, planned: { ...planned, cells: testCases }, observations: record.observations.filter(isGeneralEvidence) };
 }
 
 /** A finding of an unfinished run. */
@@ -31,24 +36,30 @@ export interface Candidate {
 }
 
 /**
- * Diagnoses an unfinished run as if it ended now, and returns its definite findings with the time that each must persist. Test cases that
- * wait for the end of the run take part with the responses so far.
+ * Diagnoses an unfinished run as if it ended now, and returns its definite findings with the time that each must persist. Unfinished test cases
+ * are evaluated with the responses so far.
  *
+ * @param interim a snapshot of the run
  * @param now decides which waivers still hold
  * @param onlyTiming keeps only findings about late or lost responses
  */
 export function candidatesIn(interim: Interim, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
   const view = judgeRecord(withoutSpecTests(interim.record), checks, contractOf, interim.verdicts);
   const evidence = collectEvidence(view, interim, checks);
+  // A settled test case did not pass, and needs no more probes.
   if (evidence.settled.size + evidence.failed.size === 0) return [];
   const { causes } = diagnoseFully(view, now);
+  // The decisive test cases of a cause show the cause itself, and not only its effects.
+  const isWanted = (cause: Cause): boolean => !onlyTiming || decisiveCases(view, cause).every(isTimingFailure);
   const candidates = causes
-    .filter((cause) => isDefinite(cause) && (!onlyTiming || decisiveCases(view, cause).every(isTimingFailure)))
-    .map((cause) => ({ finding: cause.finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: cause.cells.length === 1 }));
-  // A failure that is not understood yet may turn out to explain a single failed test case beside it.
-  const hasUncertainError = candidates.some(
-    ({ finding, afterMs, hasOneCase }) => afterMs > CERTAIN_AFTER_MS.likely && !hasOneCase && finding.severity !== 'warning',
-  );
+    .filter((cause) => isDefinite(cause) && isWanted(cause))
+    .map((cause) => {
+      const { finding, cells: explainedCases } = cause;
+      return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: explainedCases.length === 1 };
+    });
+  // While a wider error is still uncertain, a finding about a single test case is held back, because that error may turn out to explain it.
+  const widerErrors = candidates.filter(({ finding, hasOneCase }) => !hasOneCase && finding.severity !== 'warning');
+  const hasUncertainError = widerErrors.some(({ afterMs }) => afterMs > CERTAIN_AFTER_MS.likely);
   return candidates.map(({ finding, afterMs, hasOneCase }) => ({
     finding,
     afterMs: hasOneCase && hasUncertainError ? CERTAIN_AFTER_MS.never : afterMs,

@@ -2,11 +2,14 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Candidate } from './certain-findings.js';
 
-/** Inspections may take this long plus a share of the run's time. Otherwise their cost would grow with rounds times test cases. */
+/** All inspections together may take this long, plus `SHARE_OF_RUN` of the elapsed time. Without a limit they would slow down a large run. */
 const BASE_ALLOWANCE_MS = 1000;
 const SHARE_OF_RUN = 0.1;
 
-/** Tracks a series of inspections of a running run: how much time they have used, and how long each finding has persisted. */
+/**
+ * An inspection diagnoses a run that is still in progress. A finding is certain once every inspection has shown it for long enough. This class tracks
+ * how long each finding has persisted, and how much time the inspections have used. `atMs` always counts from the start of the run.
+ */
 export class CertaintyTracker {
   /** When the last inspection was, in milliseconds since the run began. */
   lastMs = 0;
@@ -19,6 +22,7 @@ export class CertaintyTracker {
   /** @param clock returns milliseconds, and times the inspections */
   constructor(readonly clock: () => number) {}
 
+  /** Whether the time allowance permits another inspection. */
   isAffordable(atMs: number): boolean {
     return this.#spentMs <= BASE_ALLOWANCE_MS + SHARE_OF_RUN * atMs;
   }
@@ -31,10 +35,11 @@ export class CertaintyTracker {
     const candidates = findCandidates();
     const tookMs = this.clock() - fromMs;
     this.#spentMs += tookMs;
-    // The run is paused during an inspection, so that time does not count.
-    const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
-    this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
-    const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : sinceOf(finding) + afterMs);
+    // A new finding persists from the end of this inspection, because the run is paused during the inspection.
+    const firstShownMs = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
+    this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), firstShownMs(finding)]));
+    // `afterMs` is how long the candidate must persist. A candidate with 0 is certain at once.
+    const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : firstShownMs(finding) + afterMs);
     this.nextCertainAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > atMs));
     return candidates.filter((candidate) => certainAtMs(candidate) <= atMs).map(({ finding }) => finding);
   }

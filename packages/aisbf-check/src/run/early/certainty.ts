@@ -4,17 +4,27 @@ import type { Cause } from '../../diagnose/diagnosis.js';
 import { cameLate, isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesNamed } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
 import type { FactorName, Finding } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { InterimEvidence } from './evidence.js';
 
-/** How long a finding must persist before it is certain. Lost responses take longest, because many causes begin with them. */
+/*
+ * Decides when a finding is certain enough to be reported before the run ends.
+ * A cause pairs a finding with the test cases that it explains (`cells`). A test case is settled if it did not pass and needs no more probes.
+ * A check is open while it has unfinished test cases. The suspect `everything` means all nodes alike.
+ */
+
+/** How long a finding must persist before it is certain. Lost responses take longest, because many different faults begin with them. */
 export const CERTAIN_AFTER_MS = { proven: 0, likely: 500, lostResponses: 2000, never: Number.POSITIVE_INFINITY } as const;
 
 /** Slow reads show a slow component only if they span this long, because a healthy node is briefly slow in a burst of probes. */
 export const MIN_SLOW_PERIOD_MS = 2000;
 
-/** The one rule for reporting a finding before the run ends. Returns how long the finding must persist; the first ground that holds decides. */
+/** One failed test case shows no pattern, so a repeated failure needs this many. */
+const MIN_REPEATED_CASES = 2;
+
+/** Returns how long a finding must persist before it is certain. The first condition that holds decides. */
 export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number {
   const support = supportOf(cause, evidence);
   if (support !== undefined && isBeyondDoubt(cause, support, evidence)) return CERTAIN_AFTER_MS.proven;
@@ -38,19 +48,21 @@ interface Support {
   readonly hasOpenChecks: boolean;
 }
 
-/** Returns undefined if the settled test cases cannot decide about this cause yet. */
-function supportOf({ finding, cells, restsOn = cells, isGeneral }: Cause, evidence: InterimEvidence): Support | undefined {
-  // Responses that are still to come may name a general cause more precisely.
+/** Measures the support for a cause. Returns undefined if it is too early to decide about the cause. */
+function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined {
+  const { finding, cells: explainedIds, restsOn: decisiveIds = explainedIds, isGeneral } = cause;
+  // A general cause says only that requests fail somewhere. Pending responses may still show why.
   if (awaitsCache(finding, evidence) || (isGeneral && !evidence.isIdle)) return undefined;
-  // A warning is not urgent, and is often a side effect of a failure that shows later.
-  const settled = cells.filter((id) => evidence.settled.has(id) && (finding.severity !== 'warning' || evidence.ended.has(id)));
-  // One failure is no pattern.
-  if (suspects(finding, 'node') && finding.pattern !== undefined && settled.length < 2) return undefined;
+  // A warning counts only test cases that have ended. It is not urgent, and is often a side effect of a failure that shows later.
+  const isCounted = (id: CaseId): boolean => finding.severity !== 'warning' || evidence.ended.has(id);
+  const settled = explainedIds.filter((id) => evidence.settled.has(id) && isCounted(id));
+  const claimsPatternOnNode = hasSuspect(finding, 'node') && finding.pattern !== undefined;
+  if (claimsPatternOnNode && settled.length < MIN_REPEATED_CASES) return undefined;
   const wrongCases = settled.filter((id) => evidence.wrong.has(id)).length;
   const lateCases = settled.filter((id) => evidence.late.has(id)).length;
   const isSilent = finding.culprits.every((suspect) => evidence.silentComponents().some((silent) => isEqual(silent, suspect)));
-  // In the first burst of a run any failure looks like an outage, so the effects of an outage are not enough.
-  const hasDirectEvidence = !isOutage(finding) || restsOn.some((id) => evidence.settled.has(id));
+  // Among the first probes of a run any failure looks like an outage, so an outage needs a decisive test case that is settled.
+  const hasDirectEvidence = !isOutage(finding) || decisiveIds.some((id) => evidence.settled.has(id));
   return {
     settledCases: settled.length,
     lateCases,
@@ -60,21 +72,27 @@ function supportOf({ finding, cells, restsOn = cells, isGeneral }: Cause, eviden
   };
 }
 
-/** Pending requests may still contradict a proven cause, and open test cases may move a failure of all nodes to a shared component. */
-const isBeyondDoubt = ({ finding }: Cause, { isProven, isSilent, hasOpenChecks }: Support, { isIdle }: InterimEvidence): boolean =>
-  isProven && (isIdle || isSilent) && !(hasOpenChecks && suspects(finding, 'everything'));
+/** Returns true if the cause is proven, and nothing that is still to come can change it. */
+function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }: Support, { isIdle }: InterimEvidence): boolean {
+  const mayBeContradicted = !isIdle && !isSilent;
+  // If all nodes fail, an open check may still trace that to a shared component, such as the database.
+  const mayBeNarrowedDown = hasOpenChecks && hasSuspect(finding, 'everything');
+  return isProven && !mayBeContradicted && !mayBeNarrowedDown;
+}
 
 /** Returns true for an error whose checks have ended, or that has made at least 2 test cases fail. */
 function isCompleteOrRepeated({ finding, cells }: Cause, support: Support, { failed }: InterimEvidence): boolean {
   if (finding.severity === 'warning') return false;
   const isComplete = support.settledCases > 0 && support.lateCases === 0 && !support.hasOpenChecks;
-  const isRepeated = support.settledCases >= 2 && cells.filter((id) => failed.has(id)).length >= 2;
-  return isComplete || (isRepeated && (support.isProven || !suspects(finding, 'node')));
+  const failedCases = cells.filter((id) => failed.has(id)).length;
+  const isRepeated = support.settledCases >= MIN_REPEATED_CASES && failedCases >= MIN_REPEATED_CASES;
+  const blamesNodeWithoutProof = hasSuspect(finding, 'node') && !support.isProven;
+  return isComplete || (isRepeated && !blamesNodeWithoutProof);
 }
 
 /**
- * Returns true if the cause accounts for every failure so far, and all of its decisive test cases have failed. One that has not ended counts
- * only if it timed reads: a late chat needs its repeat, because the provider may have started cold.
+ * Returns true if the cause accounts for every failure so far, and all of its decisive test cases have failed. An unfinished test case counts only
+ * if it found reads to be slow. A slow chat must first be repeated, because the provider may have had a cold start.
  */
 function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean {
   const { view, ended, failed } = evidence;
@@ -82,29 +100,32 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   if (awaitsCache(cause.finding, evidence) && !hasRedisKeptKeys(view, cause)) return false;
   const explained = new Set(cause.cells);
   if ([...failed].some((id) => !explained.has(id))) return false;
-  const hasTimedReads = (testCase: JudgedCase): boolean =>
-    isTimingFailure(testCase) && areReadsOverTime(observationsOf(testCase, view.seen));
+  const { seen: observationsByKey } = view;
+  const hasSlowReads = (testCase: JudgedCase): boolean =>
+    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, observationsByKey));
+  const hasReliablyFailed = (testCase: JudgedCase): boolean =>
+    failed.has(testCase.id) && (ended.has(testCase.id) || hasSlowReads(testCase));
   const decisive = decisiveCases(view, cause);
-  return (
-    decisive.length > 0 && decisive.every((testCase) => failed.has(testCase.id) && (ended.has(testCase.id) || hasTimedReads(testCase)))
-  );
+  return decisive.length > 0 && decisive.every(hasReliablyFailed);
 }
 
-const suspects = ({ culprits }: Finding, factor: FactorName): boolean => culprits.some((culprit) => culprit.factor === factor);
+/** Whether a finding suspects a component of this kind, such as `node`. */
+const hasSuspect = ({ culprits }: Finding, kind: FactorName): boolean => culprits.some(({ factor }) => factor === kind);
 
 const isOutage = (finding: Finding): boolean =>
-  suspects(finding, 'node') && (finding.pattern === 'outages' || finding.pattern === 'stopped');
+  hasSuspect(finding, 'node') && (finding.pattern === 'outages' || finding.pattern === 'stopped');
 
 /** A cache may lose any entry, so missing entries count against nodes only after the cache itself has been tested. */
 const awaitsCache = (finding: Finding, { openLayers }: InterimEvidence): boolean =>
-  (suspects(finding, 'everything') || suspects(finding, 'node')) && finding.layer === 'cache' && openLayers.has('cache');
+  (hasSuspect(finding, 'everything') || hasSuspect(finding, 'node')) && finding.layer === 'cache' && openLayers.has('cache');
 
-/** A released node stands still while it waits for a store, so its pauses count only after the stores have been tested. */
+/** An AISBF node freezes while it waits for Redis or MySQL, so its pauses count against it only after those stores have been tested. */
 const awaitsStores = (finding: Finding, { openLayers }: InterimEvidence): boolean =>
-  suspects(finding, 'node') && finding.pattern === 'pauses' && (openLayers.has('cache') || openLayers.has('database'));
+  hasSuspect(finding, 'node') && finding.pattern === 'pauses' && (openLayers.has('cache') || openLayers.has('database'));
 
-function areReadsOverTime(probes: readonly Observation[]): boolean {
-  if (probes.some(({ question }) => question.kind === 'http' && question.chat !== undefined)) return false;
+/** Whether the probes include no chat, and span at least `MIN_SLOW_PERIOD_MS`. */
+function areSustainedReads(probes: readonly Observation[]): boolean {
+  if (probes.some(({ question: request }) => request.kind === 'http' && request.chat !== undefined)) return false;
   const firstSentMs = Math.min(...probes.map(({ atMs }) => atMs));
   const lastEndedMs = Math.max(...probes.map(({ atMs, durationMs }) => atMs + durationMs));
   return lastEndedMs - firstSentMs >= MIN_SLOW_PERIOD_MS;
@@ -112,8 +133,10 @@ function areReadsOverTime(probes: readonly Observation[]): boolean {
 
 /** Returns true if Redis accepted the canary keys and kept them until after the decisive probes of the cause. */
 function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
+  // The watch is this tool's background monitor of Redis, which writes the canary keys.
   const report = view.record.observations.findLast(isWatch);
-  const watch = report?.outcome.kind === 'answered' && report.outcome.answer.kind === 'redis' ? report.outcome.answer.watch : undefined;
+  const response = report?.outcome.kind === 'answered' ? report.outcome.answer : undefined;
+  const watch = response?.kind === 'redis' ? response.watch : undefined;
   if (report === undefined || watch === undefined) return false;
   const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.seen));
   const isIntact = watch.canaries.written > 0 && watch.canaries.gone + watch.writes.refused + watch.lost.times === 0;

@@ -10,20 +10,26 @@ import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { CertaintyTracker } from './certainty-tracker.js';
 
-/** Test cases that wait for the end of the run learn from new responses without ending, so inspections also repeat on a timer. */
+/*
+ * An inspection diagnoses a snapshot (`Interim`) of a run in progress. Some test cases end only with the run, because they evaluate all its responses.
+ * `atMs` counts from the start of the run, and `isIdle` means that no probe is pending. `waiting` describes the requests in flight: `long` if all have
+ * waited for a while, `flowing` if some were only just sent, and undefined if there are none.
+ */
+
+/** Inspections also repeat on a timer, because a test case that ends only with the run gains evidence without producing a result. */
 const INSPECTION_INTERVAL_MS = 1000;
-/** A healthy cluster may be slow all the time, so inspections for slowness become rarer by this factor. */
+/** A healthy cluster may be slow all the time, so the next inspection for slowness waits until the elapsed time has grown by this factor. */
 const SLOWNESS_BACKOFF_FACTOR = 1.25;
 
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
-/** Inspects a running run and reports each finding once, as soon as it is certain. With `first` it ends the run at the first failure. */
+/** Inspects a run in progress, and reports each finding once, as soon as it is certain. With the option `first`, the first failure ends the run. */
 export class EarlyFindings implements InterimReader {
   /** The fingerprints of the findings that were certain when this class ended the run. Undefined if it did not. */
   endedWith: readonly string[] | undefined;
   readonly #reported = new Set<string>();
   readonly #failureTracker: CertaintyTracker;
-  /** Slowness has its own tracker, so that it does not use up the time for failures. In a burst of probes only speed can be judged. */
+  /** Inspections for slowness have their own tracker, so that they do not use up the time allowance of inspections for failures. */
   readonly #slownessTracker: CertaintyTracker;
   /** How many test cases had ended at the last inspection for failures. */
   #endedCaseCount = 0;
@@ -38,6 +44,7 @@ export class EarlyFindings implements InterimReader {
     this.#slownessTracker = new CertaintyTracker(clock);
   }
 
+  /** Whether to inspect the run now. `results` holds the test cases that have ended. */
   isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
     return this.#areFailuresDue(results, atMs, isIdle, waiting) || (waiting !== undefined && this.#isSlownessDue(atMs));
   }
@@ -45,22 +52,27 @@ export class EarlyFindings implements InterimReader {
   #areFailuresDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
     const tracker = this.#failureTracker;
     if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
-    if (this.#reported.size === 0 && atMs >= tracker.nextCertainAtMs) return true;
-    const hasMore = results.size > this.#endedCaseCount;
-    // A test case that waits for the end may fail unnoticed. That is rare, so this inspects only when the results have doubled.
-    if (isIdle && hasMore && results.size >= 2 * this.#endedCaseCount) return true;
+    const hasReportedNothing = this.#reported.size === 0;
+    if (hasReportedNothing && atMs >= tracker.nextCertainAtMs) return true;
+    const hasNewResults = results.size > this.#endedCaseCount;
+    // An unfinished test case may be failing although no result shows it. That is rare, so it is checked only when the number of results has doubled.
+    const hasDoubled = hasNewResults && results.size >= 2 * this.#endedCaseCount;
+    if (isIdle && hasDoubled) return true;
+    const isTimerDue = atMs >= tracker.lastMs + INSPECTION_INTERVAL_MS;
     // After the first finding, the others can wait until no probe is pending.
-    const isWanted = this.#reported.size === 0 ? hasMore || atMs >= tracker.lastMs + INSPECTION_INTERVAL_MS : hasMore && isIdle;
+    const isWanted = hasReportedNothing ? hasNewResults || isTimerDue : hasNewResults && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }
 
-  /** Slowness is judged by test cases that wait for the end, so no failure announces it. */
+  /** Inspections for slowness depend on time alone, because the test cases that detect slowness have no result before the run ends. */
   #isSlownessDue(atMs: number): boolean {
     const tracker = this.#slownessTracker;
     const nextMs = Math.max(MIN_SLOW_PERIOD_MS, tracker.lastMs + INSPECTION_INTERVAL_MS, SLOWNESS_BACKOFF_FACTOR * tracker.lastMs);
-    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= Math.min(nextMs, tracker.nextCertainAtMs);
+    const dueAtMs = Math.min(nextMs, tracker.nextCertainAtMs);
+    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= dueAtMs;
   }
 
+  /** Inspects a snapshot and reports its new certain findings. Returns the reason for ending the run, or undefined to let it continue. */
   read(interim: Interim): string | undefined {
     const { onFinding, first, failOn } = this.options;
     const findings = this.#certainIn(interim);
@@ -76,10 +88,11 @@ export class EarlyFindings implements InterimReader {
 
   #certainIn(interim: Interim): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const { record, verdicts, isIdle, waiting } = interim;
+    const { record, verdicts: results, isIdle, waiting } = interim;
+    // The record of a snapshot ends at the moment of the snapshot.
     const atMs = record.ended?.durationMs ?? 0;
-    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
-    if (!isForSlowness) this.#endedCaseCount = verdicts.size;
+    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(results, atMs, isIdle, waiting);
+    if (!isForSlowness) this.#endedCaseCount = results.size;
     const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
     const findings = tracker.inspect(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);

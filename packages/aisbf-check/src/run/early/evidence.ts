@@ -14,31 +14,34 @@ import type { Interim } from '../../probe/interim.js';
 export interface InterimEvidence {
   /** The run as if it ended now, with provisional results for the test cases that have not ended. */
   readonly view: RunView;
+  /** The final results of the test cases that have ended. */
   readonly ended: Interim['verdicts'];
   /** True if no probe is pending. */
   readonly isIdle: boolean;
   /** Test cases that failed, provisionally or finally. */
   readonly failed: ReadonlySet<CaseId>;
-  /** Test cases that did not pass and need no more probes, where the same test has a result on every node and for every identity. */
+  /** Test cases that did not pass and need no more probes. The same test must also have a result on all other nodes and for all other identities. */
   readonly settled: ReadonlySet<CaseId>;
   /** The settled test cases that got a wrong response. The others are inconclusive or late, which many causes can explain. */
   readonly wrong: ReadonlySet<CaseId>;
   /** The settled test cases that were late or timed out. */
   readonly late: ReadonlySet<CaseId>;
-  /** The checks with test cases that have not ended, and their layers. */
+  /** The checks with test cases that have not ended. */
   readonly openChecks: ReadonlySet<string>;
+  /** The layers, such as `cache` or `database`, that those checks test. */
   readonly openLayers: ReadonlySet<Check['layer']>;
   /** Returns the components that have responded to no probe at all. */
   readonly silentComponents: () => readonly Suspect[];
 }
 
-/** Identifies a test regardless of node and identity. */
-const testKeyOf = ({ cell }: JudgedCase): string => JSON.stringify([cell.check, cell.part, cell.route, cell.entry]);
+/** Identifies a test regardless of node and identity. `part` is the variant of the check, and `entry` is `direct` or `balancer`. */
+const testKeyOf = ({ cell: { check, part, route, entry } }: JudgedCase): string => JSON.stringify([check, part, route, entry]);
 
 const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail' && !isTimingFailure(testCase);
 
 const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cases.map(({ id }) => id));
 
+/** Probes of our background monitor of Redis (the watch) do not count as responses, because they have a result even if Redis is silent. */
 const silentComponentsIn = (view: RunView): readonly Suspect[] =>
   probesBy(view, targetOf)
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isWatch(probe)))
@@ -46,24 +49,31 @@ const silentComponentsIn = (view: RunView): readonly Suspect[] =>
 
 /** Sorts the results of an unfinished run by how far they can be relied on. */
 export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: Interim, checks: readonly Check[]): InterimEvidence {
-  const open = view.cells.filter(({ id }) => !ended.has(id));
-  const incompleteTests = new Set(open.filter(({ verdict }) => verdict.status === 'not-evaluated').map(testKeyOf));
-  // Checks cache shared work by context, so the replay needs a context of its own.
+  const { cells: testCases, seen: observationsByKey } = view;
+  const open = testCases.filter(({ id }) => !ended.has(id));
+  const incompleteTests = new Set(open.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
+  // Checks cache their work for each context object. A copy keeps the evaluation below from using that cache.
   const ctx = { ...view.ctx };
-  const hasAllResponses = ({ cell }: JudgedCase): boolean =>
-    checks.some((check) => check.id === cell.check && replay(judgeCase(check, cell, ctx), view.seen, notSent).missing === 0);
+  // Evaluates a test case against the recorded responses, without sending anything, to see whether it needs further ones.
+  const hasAllResponses = ({ cell: testCase }: JudgedCase): boolean =>
+    checks.some((check) => {
+      if (check.id !== testCase.check) return false;
+      const { missing: missingResponses } = replay(judgeCase(check, testCase, ctx), observationsByKey, notSent);
+      return missingResponses === 0;
+    });
   const isSettled = (testCase: JudgedCase): boolean => {
     const { status } = testCase.verdict;
-    if ((status !== 'fail' && status !== 'unknown') || incompleteTests.has(testKeyOf(testCase))) return false;
+    const isFailedOrInconclusive = status === 'fail' || status === 'unknown';
+    if (!isFailedOrInconclusive || incompleteTests.has(testKeyOf(testCase))) return false;
     return ended.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
   };
-  const settled = view.cells.filter(isSettled);
-  const openChecks = new Set(open.map(({ cell }) => cell.check));
+  const settled = testCases.filter(isSettled);
+  const openChecks = new Set(open.map(({ cell: testCase }) => testCase.check));
   return {
     view,
     ended,
     isIdle,
-    failed: idsOf(view.cells.filter(({ verdict }) => verdict.status === 'fail')),
+    failed: idsOf(testCases.filter(({ verdict: result }) => result.status === 'fail')),
     settled: idsOf(settled),
     wrong: idsOf(settled.filter(hasWrongResponse)),
     late: idsOf(settled.filter(isTimingFailure)),

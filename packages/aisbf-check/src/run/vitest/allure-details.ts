@@ -5,21 +5,22 @@ import type { Assessment } from '../../report/assessment.js';
 import type { AllureDetails } from './test-outcome.js';
 
 /** allure-vitest sets these labels itself. */
-const REPORTERS_LABELS = new Set(['host', 'thread', 'framework']);
+const AUTOMATIC_LABELS = new Set(['host', 'thread', 'framework']);
 
-/** Returns the Allure metadata of a test case, with the same history id, labels, description and attachments as `gate --allure`. */
+/** Returns the Allure metadata of an evaluated test case. It is the same metadata that the command `aisbf-check gate --allure` writes. */
 export function caseDetails(judged: JudgedCase, { view, causes, document }: Assessment): AllureDetails | undefined {
   const input = { view, checks: view.checks ?? [], causes, record: document.record };
   const details = allureCase(judged, input);
   if (details === undefined) return undefined;
   const { historyId, testCaseId, description, parameters } = details;
-  const labels = details.labels.filter(({ name }) => !REPORTERS_LABELS.has(name));
+  const labels = details.labels.filter(({ name }) => !AUTOMATIC_LABELS.has(name));
   return { historyId, testCaseId, description, labels, parameters, attachments: allureAttachments(judged, input) };
 }
 
 /** Returns the Allure metadata of a finding. Its history id consists of its id and suspects, because its title may contain counts that change. */
-export function findingDetails({ id, culprits }: Finding, cluster: string): AllureDetails {
-  const historyId = ['finding', id, ...culprits.map(({ level }) => encodeURIComponent(level))].join('/');
+export function findingDetails({ id, culprits: suspects }: Finding, cluster: string): AllureDetails {
+  const suspectNames = suspects.map(({ level: name }) => encodeURIComponent(name));
+  const historyId = ['finding', id, ...suspectNames].join('/');
   const labels = [
     { name: 'finding', value: id },
     { name: 'parentSuite', value: cluster },

@@ -17,13 +17,19 @@ import { caseDetails } from './allure-details.js';
 import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
 import type { TestOutcome } from './test-outcome.js';
 
+/*
+ * Decides how Vitest shows each test case of a run. A `JudgedCase` is a test case with its result (`verdict`). It belongs either to a check, or to a
+ * spec, which is a test that the user wrote in YAML.
+ */
+
 export interface OutcomeOptions {
+  /** The lowest severity that fails the run. */
   readonly failOn?: Severity | undefined;
   /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
   readonly withAllure: boolean;
-  /** Adds a code frame to each failure. This is needed without the plugin, because Vitest prints one only for a file that it has loaded. */
+  /** Adds a code frame to each failure. Without our Vitest plugin this is needed, because Vitest prints frames only for files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** If true, a failed test of any check is shown as skipped if its findings do not fail the run. The tests of specs are always treated this way. */
+  /** If true, a failed test of a check is shown as skipped if its findings are only warnings or are waived. Specs are always treated this way. */
   readonly excusesChecks?: boolean;
 }
 
@@ -34,14 +40,15 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 /** Turns the results of a run into the outcomes of Vitest tests. */
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
-  /** The document's findings by fingerprint. Unlike those in `causes`, they are marked as waived if the baseline has them too. */
+  /** The report's findings by fingerprint. Unlike the findings in `assessment.causes`, they count as waived if an earlier run (the baseline) had them. */
   readonly #findings: ReadonlyMap<string, Finding>;
 
   constructor(
     readonly assessment: Assessment,
     readonly options: OutcomeOptions,
   ) {
-    this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
+    const { cells: testCases } = assessment.view;
+    this.#cases = new Map(testCases.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
   }
 
@@ -52,7 +59,8 @@ export class CaseOutcomes {
   /** Returns the providers at which a call of this test case failed. */
   failedProvidersOf(id: CaseId): readonly string[] {
     const judged = this.#cases.get(id);
-    return (judged !== undefined && hasSpecResult(judged) ? judged.verdict.data.failedProviders : undefined) ?? [];
+    if (judged === undefined || !hasSpecResult(judged)) return [];
+    return judged.verdict.data.failedProviders ?? [];
   }
 
   outcomeOf(id: CaseId): TestOutcome {
@@ -67,14 +75,17 @@ export class CaseOutcomes {
   #checkOutcome(judged: JudgedCase): TestOutcome {
     const result = caseResult(judged, this.assessment.view);
     if (result === undefined) return { state: 'skipped', message: terminalText(judged.verdict.reason) };
-    const toleratedReason = this.options.excusesChecks === true && result.status !== 'pass' ? this.#excuseFor(judged) : undefined;
+    const mayBeTolerated = this.options.excusesChecks === true && result.status !== 'pass';
+    const toleratedReason = mayBeTolerated ? this.#reasonToTolerate(judged) : undefined;
     if (toleratedReason !== undefined) return { state: 'skipped', message: terminalText(`${toleratedReason}: ${result.reason}`) };
-    const [decisive] = judged.verdict.evidence;
+    // The test shows the duration of the probe that decided it, whose key comes first in the evidence.
+    const [probeKey] = judged.verdict.evidence;
+    const { seen: observationsByKey } = this.assessment.view;
     const failure = caseFailure(judged, this.assessment.view);
     return {
       ...plainOutcome(result),
       ...(failure && this.#sourceOf(failure)),
-      durationMs: decisive === undefined ? undefined : this.assessment.view.seen.get(decisive)?.durationMs,
+      durationMs: probeKey === undefined ? undefined : observationsByKey.get(probeKey)?.durationMs,
     };
   }
 
@@ -84,7 +95,7 @@ export class CaseOutcomes {
     const reason = terminalText(result.reason);
     if (status === 'pass') return { state: 'passed', message: '', durationMs, flaky: flaky === true ? reason : undefined };
     if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
-    const toleratedReason = this.#excuseFor(judged, spec);
+    const toleratedReason = this.#reasonToTolerate(judged, spec);
     if (toleratedReason !== undefined) return { state: 'skipped', message: `${terminalText(toleratedReason)}: ${reason}` };
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
@@ -103,17 +114,19 @@ export class CaseOutcomes {
     };
   }
 
+  /** Whether a spec's test is shown as skipped. A missing permission skips it, unless the cluster file requires the specs to run. */
   #isSkipped({ status, code, data }: TestResult<SpecKind>): boolean {
     if (status === 'not-applicable' || code === 'skipped-by-spec') return true;
     const lacksPermission = status === 'not-evaluated' && data.because === 'effect-not-allowed';
     return lacksPermission && this.assessment.view.ctx.cluster.require?.includes(SPECS_CHECK) !== true;
   }
 
-  /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it would fail `gate`. */
-  #excuseFor({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
+  /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it must fail. */
+  #reasonToTolerate({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
     const { failOn } = this.options;
     const causes = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
-    if (verdict.status === 'fail' && spec?.severity === 'warning' && failOn !== 'warning') return 'warning';
+    const isFailedWarningSpec = verdict.status === 'fail' && spec?.severity === 'warning';
+    if (isFailedWarningSpec && failOn !== 'warning') return 'warning';
     const [cause] = causes;
     if (cause === undefined || causes.some((finding) => failsRun(finding, failOn))) return undefined;
     return cause.waived === null ? 'warning' : `waived ${waivedText(cause.waived)}`;

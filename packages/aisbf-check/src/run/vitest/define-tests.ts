@@ -25,11 +25,11 @@ async function markFlaky(context: TestContext, reason: string): Promise<void> {
   if (usesAllure()) await (await import('allure-js-commons')).tag('flaky');
 }
 
-/** Defines a Vitest test that reports an outcome which is already known. Only when Vitest retries the test is `retried` called for a new one. */
-function defineTest(name: string, firstOutcome: TestOutcome, retried: (retryNumber: number) => Promise<TestOutcome>): void {
+/** Defines a Vitest test that reports an outcome which is already known. If Vitest retries the test, `outcomeOfRetry` supplies a new outcome. */
+function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (retryNumber: number) => Promise<TestOutcome>): void {
   test(name, NO_TIMEOUT, async (context) => {
     const retryNumber = context.task.result?.retryCount ?? 0;
-    const outcome = retryNumber === 0 ? firstOutcome : await retried(retryNumber);
+    const outcome = retryNumber === 0 ? firstOutcome : await outcomeOfRetry(retryNumber);
     if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure);
     const flaky = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
     if (flaky !== undefined) await markFlaky(context, flaky);
@@ -37,16 +37,20 @@ function defineTest(name: string, firstOutcome: TestOutcome, retried: (retryNumb
   });
 }
 
+/** Defines the Vitest test of one test case. `retry` probes the cluster again. */
 export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
-  const retried = async (retryNumber: number) => (await retry([caseTest.id], retryNumber))[0] ?? caseTest.outcome;
+  async function retried(retryNumber: number): Promise<TestOutcome> {
+    const [outcome] = await retry([caseTest.id], retryNumber);
+    return outcome ?? caseTest.outcome;
+  }
   defineTest(caseTest.name, caseTest.outcome, retried);
 }
 
 /** Defines the test of a finding. On a retry it passes if all the test cases that the finding explains now pass. */
 export function defineFindingTest({ name, outcome, cases }: FindingTest, retry: Retry): void {
-  async function retried(retryNumber: number): Promise<TestOutcome> {
+  async function outcomeOfRetry(retryNumber: number): Promise<TestOutcome> {
     const isGone = cases.length > 0 && (await retry(cases, retryNumber)).every(({ state }) => state === 'passed');
     return isGone ? { state: 'passed', message: '' } : outcome;
   }
-  defineTest(name, outcome, retried);
+  defineTest(name, outcome, outcomeOfRetry);
 }

@@ -1,7 +1,7 @@
 import type { TestContext } from 'vitest';
 import type { TestOutcome } from './test-outcome.js';
 
-/** Creates the error of a failed test. Its only stack frame is the position in the spec file, because our own stack would not help the user. */
+/** Creates the error of a failed test. Its only stack frame is the failed line of the user's YAML file, because our own stack would not help. */
 export function errorOf({ state, message, position, codeFrame, diff }: TestOutcome): Error {
   const error = new Error(message);
   // Allure shows an AssertionError as failed, and any other error as broken.
@@ -16,7 +16,7 @@ export function errorOf({ state, message, position, codeFrame, diff }: TestOutco
   return Object.assign(error, { showDiff: true, expected: JSON.parse(diff.expected), actual: JSON.parse(diff.actual) });
 }
 
-/** Vitest sets the duration after the last hook, and has no API to replace it. So the property ignores that assignment. */
+/** Makes Vitest show the time that the cluster took. Vitest later assigns its own measurement, so the property is redefined to ignore assignments. */
 function showDuration({ task }: TestContext, durationMs: number): void {
   if (task.result === undefined) return;
   Object.defineProperty(task.result, 'duration', { get: () => durationMs, set: () => undefined, enumerable: true, configurable: true });

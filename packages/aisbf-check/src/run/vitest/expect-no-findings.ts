@@ -3,11 +3,13 @@ import type { Document } from '../../report/document.js';
 import { evidenceWords } from '../../report/words.js';
 
 /**
- * Asserts that a run has no findings and is not inconclusive. The error lists each finding with its counts and first check. Waived findings are
- * ignored, and so are warnings unless `warnings` is true.
+ * Asserts that a run has no findings and is not inconclusive. The error lists each finding with its evidence and what to check first. Waived
+ * findings are ignored, and so are warnings unless `warnings` is true.
+ * @param document the JSON report of the run
  */
 export function expectNoFindings(document: Document, { warnings = false }: { readonly warnings?: boolean } = {}): void {
-  const findings = document.findings.filter(({ waived, severity }) => waived === null && (warnings || severity !== 'warning'));
+  const unwaived = document.findings.filter(({ waived }) => waived === null);
+  const findings = warnings ? unwaived : unwaived.filter(({ severity }) => severity !== 'warning');
   const descriptions = findings.map(
     (finding) => `${finding.id}: ${finding.title}\n  ${evidenceWords(finding)}\n  first check: ${runnable(finding.firstCheck)}`,
   );

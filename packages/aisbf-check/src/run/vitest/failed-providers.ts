@@ -5,8 +5,9 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { FailedCall } from '../../probe/targets/provider-guard.js';
 
-/** A released node forgets the failures of a provider after its cooldown. */
+/** AISBF disables a provider for this long after repeated failures (the cooldown), and then forgets those failures. */
 const COOLDOWN_MS = 300_000;
+const NAME_HASH_DIGITS = 32;
 
 const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.number() });
 
@@ -18,7 +19,8 @@ export class FailedProviders {
   readonly #file: string;
 
   constructor(folder: string, { name }: Pick<Cluster, 'name'>) {
-    this.#file = join(folder, `failed-providers-${createHash('sha256').update(name).digest('hex').slice(0, 32)}.ndjson`);
+    const nameHash = createHash('sha256').update(name).digest('hex').slice(0, NAME_HASH_DIGITS);
+    this.#file = join(folder, `failed-providers-${nameHash}.ndjson`);
   }
 
   add(calls: readonly FailedCall[], atMs = Date.now()): void {
@@ -27,6 +29,7 @@ export class FailedProviders {
 
   /** Returns the failures that are recent enough for the nodes to still count them. */
   recent(nowMs = Date.now()): readonly FailedCall[] {
+    // The piece after the last line break is empty or still being written, so it is dropped.
     const lines = existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n').slice(0, -1) : [];
     const entries = lines.map((line) => entrySchema.parse(JSON.parse(line)));
     return entries.filter(({ atMs }) => nowMs - atMs < COOLDOWN_MS).map(({ atMs: _, ...call }) => call);

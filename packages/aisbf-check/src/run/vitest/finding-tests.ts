@@ -12,23 +12,28 @@ import type { OutcomeOptions } from './case-outcomes.js';
 import type { FindingTest, TestOutcome } from './test-outcome.js';
 
 const TEXT_WIDTH = 100;
+const USE_COLOR = false;
 
-/** A finding that would fail the gate fails its test. A warning or a waived finding skips it. */
+/** A finding that fails the run also fails its test. A warning or a waived finding skips the test. */
 function outcomeOf(finding: Finding, record: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
-  if (failsRun(finding, failOn))
-    return {
-      state: 'failed',
-      message: terminalText(runnable(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))),
-    };
+  // `runnable` adapts the commands in a text to how the user starts aisbf-check, and `terminalText` removes unsafe control characters.
+  if (failsRun(finding, failOn)) {
+    const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record });
+    return { state: 'failed', message: terminalText(runnable(text)) };
+  }
   const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedText(finding.waived)}`;
   return { state: 'skipped', message: terminalText(reason) };
 }
 
 /** Returns one Vitest test for each finding of a run. */
-export function findingTests({ view, document, causes }: Assessment, failOn: OutcomeOptions['failOn']): readonly FindingTest[] {
-  const notPassed = view.cells.filter(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'not-applicable');
-  const explained = notPassed.flatMap(({ id }) => (causes.get(id) ?? []).map((finding) => ({ id, finding })));
-  // A baseline replaces the findings of the document with copies, so they cannot be compared by identity.
+export function findingTests(
+  { view, document, causes: findingsByCase }: Assessment,
+  failOn: OutcomeOptions['failOn'],
+): readonly FindingTest[] {
+  const { cells: testCases } = view;
+  const notPassed = testCases.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
+  const explained = notPassed.flatMap(({ id }) => (findingsByCase.get(id) ?? []).map((finding) => ({ id, finding })));
+  // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `findingsByCase`.
   const byFinding = groupBy(explained, ({ finding }) => fingerprintOf(finding));
   return document.findings.map((finding) => ({
     name: terminalText(`finding: ${finding.title}`),

@@ -23,7 +23,8 @@ export interface ClusterTestsResult extends RunChecksResult {
  *     const { nodes } = await clusterTests({ allow: ['spends'], names: 'sentence' });
  *     test.each(nodes)('$id is up', async ({ request }) => expect((await request('/')).status).toBe(200));
  *
- * The files of a suite share one run ({@link SuiteOptions.run}), and so do re-runs in watch mode ({@link ClusterTestsOptions.onRerun}).
+ * All test files share one run ({@link SuiteOptions.run}), and so do re-runs in watch mode ({@link ClusterTestsOptions.onRerun}).
+ * In the example, `spends` permits requests that cost money. The type parameter `Own` is the union of the ids of your custom checks.
  *
  * @throws {ClusterFileError} if the cluster file is missing or invalid
  */

@@ -17,14 +17,16 @@ export interface NodeResponse {
  * @throws if the request was not sent, or got no response
  */
 export function nodeResponse(requestName: string, outcome: Outcome): NodeResponse {
+  // A probe is withheld if a limit, such as the budget, kept it from being sent.
   if (outcome.kind === 'withheld')
     throw new Error(`Failed to send ${requestName}: ${outcome.detail}. Please raise that limit in the cluster file.`);
   if (outcome.kind === 'unanswered' || outcome.answer.kind !== 'http') {
     const why = outcome.kind === 'unanswered' ? outcome.message : 'the response is not HTTP';
     throw new Error(`Failed to ${requestName}: ${why}. Please check that the node is reachable.`);
   }
-  const { status, headers, body, incomplete = false } = outcome.answer;
-  const truncated = outcome.answer.truncated || incomplete;
+  const { answer: response } = outcome;
+  const { status, headers, body, incomplete = false } = response;
+  const truncated = response.truncated || incomplete;
   const json = (): unknown => {
     try {
       return JSON.parse(body);

@@ -23,9 +23,12 @@ export interface SuiteOptions<Own extends string = never> extends Omit<ClusterTe
   /** How tests are named. `sentence` gives `chat-default as admin on aisbf-3`. The default `id` gives `route-matrix/aisbf-3/admin/chat-default/direct/-`. */
   readonly names?: 'id' | 'sentence' | undefined;
   /**
-   * With `shared`, all files of the suite share one run of all checks, and filters only select which tests are defined. With `own`, this call has its
-   * own run, which probes only what the filters select. The default is `shared`. It is `own` if the call has callbacks or a signal, or if it has
-   * filters but neither `names` nor a check given by name.
+   * With `shared`, all test files share one run of all checks. The filters (`checks`, `nodes`, `routes`, `identities`) then only select which tests
+   * are defined. With `own`, this call has its own run, which probes only what the filters select.
+   *
+   * The default is `shared`, with 2 exceptions:
+   * - The call has a callback or a signal.
+   * - The call has filters, and is written in the older style: it sets no `names`, and passes no check by name.
    */
   readonly run?: 'shared' | 'own' | undefined;
 }
@@ -41,10 +44,11 @@ export function onRerunOf({ onRerun }: Pick<ClusterTestsOptions, 'onRerun'>, env
 
 /** Rejects unknown values of `names` and `run`. A JavaScript suite is not type-checked, and a typo in `run` would change what is sent. */
 export function validateChoices(options: SuiteOptions<string>): void {
-  for (const [key, ...choices] of [
-    ['names', 'id', 'sentence'],
-    ['run', 'shared', 'own'],
-  ] as const) {
+  const settings = [
+    { key: 'names', choices: ['id', 'sentence'] },
+    { key: 'run', choices: ['shared', 'own'] },
+  ] as const;
+  for (const { key, choices } of settings) {
     const value = options[key];
     if (value !== undefined && !choices.some((choice) => choice === value))
       throw new Error(`Failed to define the tests: ${key} is '${value}'. Please set it to ${choices.join(' or ')}.`);
@@ -56,8 +60,11 @@ export function sharesRun(options: SuiteOptions<string>): boolean {
   const { run, names, checks, nodes, routes, identities, signal, onEvent, onJudged, onRecordLost, onTestData } = options;
   if (run !== undefined) return run === 'shared';
   // A signal and callbacks work only for a run in this process, but a shared run may happen in another worker.
-  if ((signal ?? onEvent ?? onJudged ?? onRecordLost ?? onTestData) !== undefined) return false;
-  if (names !== undefined || checks?.some((check) => typeof check === 'string') === true) return true;
-  // A suite written for an earlier version relies on its filters to keep completions away from the rest of the cluster.
-  return (checks ?? nodes ?? routes ?? identities) === undefined;
+  const needsThisProcess = (signal ?? onEvent ?? onJudged ?? onRecordLost ?? onTestData) !== undefined;
+  if (needsThisProcess) return false;
+  const usesNewerOptions = names !== undefined || checks?.some((check) => typeof check === 'string') === true;
+  if (usesNewerOptions) return true;
+  // A suite written for an earlier version expects its filters to limit which paid requests are sent, so it keeps its own run.
+  const hasFilters = (checks ?? nodes ?? routes ?? identities) !== undefined;
+  return !hasFilters;
 }

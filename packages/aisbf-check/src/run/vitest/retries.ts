@@ -5,6 +5,7 @@ import { terminalText } from '../../report/terminal-text.js';
 import { CaseOutcomes } from './case-outcomes.js';
 import type { Retry, TestOutcome } from './test-outcome.js';
 
+/** Returns the earlier outcome, with a note on why the test case was not probed again. */
 const notRepeated = (outcome: TestOutcome, why: string): TestOutcome => ({
   ...outcome,
   message: `${outcome.message}\n${terminalText(`Not repeated: ${why}`)}`,
@@ -16,15 +17,17 @@ interface History {
   readonly outcomes: TestOutcome[];
   /** The outcome of the last attempt that really sent a request. */
   lastSent: TestOutcome;
+  /** The providers at which a call of the last attempt failed. */
   failedProviders: readonly string[];
 }
 
 /**
- * Probes test cases again for Vitest's retries. A finding and the tests that it explains share their attempts, so each test case is sent
- * at most once for each retry.
+ * Creates the function that probes test cases again when Vitest retries a test. The test of a finding and the tests of its test cases share their
+ * attempts, so each test case is sent at most once for each retry number.
  * @param probe runs these test cases and no others
  */
 export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
+  // The permission `harm` allows calls that may make AISBF disable a provider for a while (a cooldown).
   const mayHarm = initialRun.assessment.view.ctx.cluster.allow.includes('harm');
   const histories = new Map<CaseId, History>();
   const mutex = new Mutex();
@@ -47,7 +50,7 @@ export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet
       history.outcomes.push(notRepeated(history.lastSent, why));
       return;
     }
-    // A retry is too small for a diagnosis, so its findings must not turn a failure into a skipped test.
+    // A retry has too few test cases for a sound diagnosis. If its findings would excuse the failure as skipped, the earlier outcome stays.
     if (outcome.state !== 'skipped') history.lastSent = outcome;
     history.failedProviders = attempt.failedProvidersOf(id);
     history.outcomes.push(history.lastSent);
@@ -57,7 +60,8 @@ export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet
     const toSend = new Set<CaseId>();
     for (const id of cases) {
       const { outcomes, lastSent, failedProviders } = historyOf(id);
-      if (outcomes.length > retryNumber) continue;
+      const hasThisAttempt = outcomes.length > retryNumber;
+      if (hasThisAttempt) continue;
       if (lastSent.state === 'passed') outcomes.push(lastSent);
       else if (failedProviders.length === 0 || mayHarm) toSend.add(id);
       else {

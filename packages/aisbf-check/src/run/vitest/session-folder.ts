@@ -3,13 +3,16 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../record/record-error.js';
 
+/** In /proc/PID/stat the start time is the 22nd field, which is the 20th after the process name. */
+const START_TIME_INDEX = 19;
+
 /** Returns the start time of a process, which distinguishes it from a later one with the same pid. Returns an empty string if there is no /proc. */
 function processStartTime(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name in parentheses may hold spaces. The start time is the 22nd field, which is the 20th after the name.
+    // The process name is in parentheses, and may hold spaces.
     const fieldsAfterName = stat.replace(/^.*\) /s, '').split(' ');
-    return fieldsAfterName[19] ?? '';
+    return fieldsAfterName[START_TIME_INDEX] ?? '';
   } catch {
     return '';
   }
@@ -25,14 +28,16 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
-/** Removes the folders of sessions that have ended. */
+/** Removes the folders of Vitest processes that have ended. The name of each folder begins with the pid. */
 function removeStaleFolders(folder: string): void {
   for (const name of readdirSync(folder)) {
     const pid = Number(name.split('-')[0]);
-    if (!Number.isInteger(pid) || pid <= 0 || !isAlive(pid)) rmSync(join(folder, name), { recursive: true, force: true });
+    const isValidPid = Number.isInteger(pid) && pid > 0;
+    if (!isValidPid || !isAlive(pid)) rmSync(join(folder, name), { recursive: true, force: true });
   }
 }
 
+/** The Vitest process that a folder belongs to. One such process is called a session. */
 export interface SessionOwner {
   /** The id of Vitest's main process. */
   readonly pid: number;

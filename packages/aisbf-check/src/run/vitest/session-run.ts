@@ -10,7 +10,7 @@ import { withCleanupOnInterrupt } from './worker-interrupt.js';
 export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & { readonly cluster: Cluster };
 
 /**
- * Runs checks for Vitest. The run cleans up after a signal, and avoids the providers that failed earlier in this Vitest process.
+ * Runs checks within a session, which is one Vitest process. The run cleans up after a signal, and avoids providers that failed earlier in the session.
  * @param folder the folder that all workers of this Vitest process share
  */
 export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
@@ -30,23 +30,27 @@ export function runInSession(folder: string, options: SessionRunOptions): Promis
   });
 }
 
+/** The quantities that a budget limits and a run spends. */
 const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const;
 
 export const NOTHING_SPENT: Spent = { requests: 0, completions: 0 };
 
+/** Adds up what two runs have spent. A quantity that neither run has measured stays absent. */
 export function addSpent(total: Spent, additional: Spent = NOTHING_SPENT): Spent {
-  const known = AMOUNTS.filter((amount) => (total[amount] ?? additional[amount]) !== undefined);
-  return { ...total, ...Object.fromEntries(known.map((amount) => [amount, (total[amount] ?? 0) + (additional[amount] ?? 0)])) };
+  const measured = AMOUNTS.filter((amount) => (total[amount] ?? additional[amount]) !== undefined);
+  const sumOf = (amount: (typeof AMOUNTS)[number]): number => (total[amount] ?? 0) + (additional[amount] ?? 0);
+  return { ...total, ...Object.fromEntries(measured.map((amount) => [amount, sumOf(amount)])) };
 }
 
 function remainingBudget(budget: Budget, spent: Spent): Budget {
   const limited = AMOUNTS.filter((amount) => budget[amount] !== undefined);
-  return { ...budget, ...Object.fromEntries(limited.map((amount) => [amount, Math.max(0, (budget[amount] ?? 0) - (spent[amount] ?? 0))])) };
+  const remainderOf = (amount: (typeof AMOUNTS)[number]): number => Math.max(0, (budget[amount] ?? 0) - (spent[amount] ?? 0));
+  return { ...budget, ...Object.fromEntries(limited.map((amount) => [amount, remainderOf(amount)])) };
 }
 
 /**
  * Returns the options of a run that follows another one, such as a retry. It gets the remaining budget, and reuses the AISBF release that the first
- * run detected.
+ * run detected, with its expected behaviour (the contract). `disambiguate: false` keeps the run from repeating failed test cases by itself.
  */
 export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
   const { budget } = first.cluster;

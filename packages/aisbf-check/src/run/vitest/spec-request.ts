@@ -3,7 +3,7 @@ import { ClusterFileError } from '../../cluster-file/problem.js';
 import type { Effect } from '../../model/effect.js';
 import type { Spec } from '../../model/spec.js';
 
-/** The options of a request in a test. They match the keys of a spec's `request` step. */
+/** The options of a request in a Vitest test. They match the keys of a `request` step in a spec, which is a test written in YAML. */
 export interface RequestOptions {
   /** The identity or dashboard account that sends the request. By default no token is sent. */
   readonly as?: string;
@@ -16,7 +16,7 @@ export interface RequestOptions {
   readonly body?: string;
   /** Corrects the side effect that the method suggests, for example for a POST that only reads. */
   readonly effect?: Effect;
-  /** True allows listing the models of a user other than the test user. */
+  /** Allows listing the models of a user other than the test user. The node then caches that user's configuration, and misses later changes. */
   readonly mayFreezeConfig?: boolean;
   readonly timeoutMs?: number;
 }
@@ -38,6 +38,7 @@ export async function requestAsSpec(line: string, node: string, options: Request
     return specsOf(JSON.stringify([spec]), cluster);
   } catch (cause) {
     if (!(cause instanceof ClusterFileError)) throw cause;
+    // Each path begins with `[0].`, the index of our only spec, which means nothing to the user.
     const why = cause.problems.map(({ path, message }) => `${path.replace(/^\[0\]\./, '')}: ${message}`).join('; ');
     throw new Error(`Failed to send ${line} to ${node}: ${why}. Please change the request: the rules for specs apply to it.`, { cause });
   }

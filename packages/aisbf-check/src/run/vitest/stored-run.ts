@@ -10,6 +10,7 @@ import { readRecord } from '../../record/reader.js';
 import { RecordWriter } from '../../record/writer.js';
 import { addSpent, NOTHING_SPENT } from './session-run.js';
 
+/** How the test files have used a stored run so far. It is saved next to the run's record. */
 const usageSchema = z.object({
   /** The calls of `clusterTests` that have used this run. */
   callers: z.array(z.string()),
@@ -20,22 +21,23 @@ const usageSchema = z.object({
 });
 type Usage = z.infer<typeof usageSchema>;
 
-/** A test file waits for up to 1 hour while another one probes. */
+/** A test file waits for up to 1 hour (36,000 retries of 100 ms) while another one probes. */
 const LOCK_OPTIONS = { realpath: false, stale: 60_000, retries: { retries: 36_000, minTimeout: 10, maxTimeout: 100 } };
+const KEY_HASH_DIGITS = 32;
 
 /** Stores a run on disk, so that the workers of one Vitest process can share it. Call its other methods only inside {@link StoredRun.locked}. */
 export class StoredRun {
-  readonly #record: string;
-  readonly #usage: string;
+  readonly #recordPath: string;
+  readonly #usagePath: string;
 
   constructor(folder: string, key: string) {
-    const path = join(folder, createHash('sha256').update(key).digest('hex').slice(0, 32));
-    this.#record = `${path}.ndjson`;
-    this.#usage = `${path}.json`;
+    const path = join(folder, createHash('sha256').update(key).digest('hex').slice(0, KEY_HASH_DIGITS));
+    this.#recordPath = `${path}.ndjson`;
+    this.#usagePath = `${path}.json`;
   }
 
   async locked<T>(work: () => Promise<T>): Promise<T> {
-    const release = await lock(this.#record, LOCK_OPTIONS);
+    const release = await lock(this.#recordPath, LOCK_OPTIONS);
     try {
       return await work();
     } finally {
@@ -45,22 +47,22 @@ export class StoredRun {
 
   /** Reads the stored run, if there is one. It excludes the requests that tests sent later, so that every file gets the same diagnosis. */
   async read(): Promise<RunRecord | undefined> {
-    return existsSync(this.#record) ? readRecord(this.#record) : undefined;
+    return existsSync(this.#recordPath) ? readRecord(this.#recordPath) : undefined;
   }
 
   saveRecord(events: readonly RunEvent[]): void {
-    const temporaryPath = `${this.#record}.part`;
+    const temporaryPath = `${this.#recordPath}.part`;
     {
       using writer = new RecordWriter(temporaryPath);
       for (const event of events) writer.write(event);
     }
     this.resetUsage();
     // The rename is atomic, so a worker that is killed leaves no partial record.
-    renameSync(temporaryPath, this.#record);
+    renameSync(temporaryPath, this.#recordPath);
   }
 
   get usage(): Usage {
-    return usageSchema.parse(JSON.parse(readFileSync(this.#usage, 'utf8')));
+    return usageSchema.parse(JSON.parse(readFileSync(this.#usagePath, 'utf8')));
   }
 
   resetUsage(): void {
@@ -72,7 +74,8 @@ export class StoredRun {
     const { callers, records, spent } = this.usage;
     if (record !== undefined && !records.includes(resolve(record))) {
       makeFolder(dirname(record));
-      copyFileSync(records[0] ?? this.#record, record);
+      // An earlier copy is preferred, because it also has the requests that tests sent after the run.
+      copyFileSync(records[0] ?? this.#recordPath, record);
       records.push(resolve(record));
     }
     this.#save({ callers: [...callers, caller], records, spent });
@@ -83,15 +86,18 @@ export class StoredRun {
     return addSpent(this.usage.spent, ended?.spent);
   }
 
-  /** Counts the requests that a test sent after the run, and appends them to each caller's record. The final `run-ended` line is rewritten. */
+  /** Counts the requests that a test sent after the run, and appends them to each caller's copy of the record. */
   appendRequests(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
     const { usage } = this;
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
     const observations = sent.map((observation, index) => {
+      const { question: request } = observation;
       // A unique key keeps this response from replacing one that a check has evaluated.
-      const question = { ...observation.question, key: `${observation.question.key}-later-${usage.spent.requests}-${index}` };
+      const key = `${request.key}-later-${usage.spent.requests}-${index}`;
+      // Probes are sent in numbered rounds. These requests get the round after the run's last one.
       const round = (run.observations.at(-1)?.round ?? 0) + 1;
-      return { ...observation, question, round, atMs: Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at)) };
+      const sinceStartMs = Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at));
+      return { ...observation, question: { ...request, key }, round, atMs: sinceStartMs };
     });
     const last = observations.at(-1);
     if (last === undefined) return;
@@ -99,12 +105,14 @@ export class StoredRun {
     const ended: RunEvent = { ...run.ended, type: 'run-ended', at: last.at, durationMs, spent: this.totalSpent(run) };
     const events = [...observations.map((observation): RunEvent => ({ type: 'observed', observation })), ended];
     for (const path of usage.records) {
-      truncateSync(path, readFileSync(path).lastIndexOf('\n', -2) + 1);
+      // The last line is the old `run-ended` event, which is replaced. The offset -2 skips the line break at the end of the file.
+      const lastLineStart = readFileSync(path).lastIndexOf('\n', -2) + 1;
+      truncateSync(path, lastLineStart);
       appendFileSync(path, events.map((event) => `${JSON.stringify(event)}\n`).join(''));
     }
   }
 
   #save(usage: Usage): void {
-    writeFileSync(this.#usage, JSON.stringify(usage));
+    writeFileSync(this.#usagePath, JSON.stringify(usage));
   }
 }

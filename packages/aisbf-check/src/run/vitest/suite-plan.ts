@@ -6,6 +6,7 @@ import { type CheckObject, type SuiteOptions, sharesRun, validateChoices } from 
 
 /** What one call of `clusterTests` runs, and which of its test cases become tests. */
 export interface SuitePlan {
+  /** The cluster to test, and the checks to run against it. */
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
   /** The filters that select which test cases become tests. */
@@ -29,21 +30,27 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const isShared = sharesRun(options);
   const baseOptions = omit(options, ['checks', 'names', 'run', 'onRerun']);
   const checkObjects = options.checks?.filter((check) => typeof check !== 'string');
-  const needsAllChecks = isShared || checkObjects?.length !== options.checks?.length;
+  const hasCheckNames = checkObjects?.length !== options.checks?.length;
+  // Checks that are given by name must be looked up among all checks, including the custom ones on disk.
+  const needsAllChecks = isShared || hasCheckNames;
   const { cluster, checks: knownChecks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
   const selected = options.checks?.map(
     (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, knownChecks) : check),
   );
+  // Unknown ids in filters are rejected, except in calls that use only the older options, which must keep working.
   if (needsAllChecks || options.run !== undefined) {
     for (const id of options.nodes ?? []) findByIdOrThrow('node', id, cluster.nodes);
     for (const id of options.routes ?? []) findByIdOrThrow('route', id, cluster.routes);
     for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
   }
   // A check that is passed as an object replaces a known check with the same id.
-  const all = [...knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check), ...(checkObjects ?? [])];
-  const checks = uniqBy(isShared ? all : (selected ?? all), ({ id }) => id);
-  const subject = await subjectOf({ cluster, checks });
-  const runOptions = { ...(isShared ? omit(baseOptions, ['nodes', 'routes', 'identities']) : baseOptions), ...subject };
-  const shown = { ...selectionOf(baseOptions), ...(selected === undefined ? {} : { check: selected.map(({ id }) => id) }) };
+  const withReplacements = knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check);
+  const all = [...withReplacements, ...(checkObjects ?? [])];
+  const checksToRun = isShared ? all : (selected ?? all);
+  const subject = await subjectOf({ cluster, checks: uniqBy(checksToRun, ({ id }) => id) });
+  const probeOptions = isShared ? omit(baseOptions, ['nodes', 'routes', 'identities']) : baseOptions;
+  const runOptions = { ...probeOptions, ...subject };
+  const checkFilter = selected === undefined ? {} : { check: selected.map(({ id }) => id) };
+  const shown = { ...selectionOf(baseOptions), ...checkFilter };
   return { subject, runOptions, shown, isShared };
 }

@@ -8,17 +8,18 @@ import { followUpOptions, runInSession, type SessionRunOptions } from './session
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
 
-/** The context of one call of `clusterTests`. */
+/** The context of one call of `clusterTests`, the function with which a Vitest file tests a cluster. */
 export interface Call {
   /** The folder that the workers of one Vitest process share. */
   readonly folder: string;
   readonly testFile: string;
-  /** It is undefined outside watch mode. */
+  /** Whether a re-run in watch mode reuses the stored run or probes again. It is undefined outside watch mode. */
   readonly onRerun: OnRerun | undefined;
   /** Prints a message for the user. */
   readonly say: (text: string) => void;
 }
 
+/** A finished run, with its copy on disk that other test files can reuse. */
 export interface SuiteRun {
   readonly result: RunChecksResult;
   readonly stored: StoredRun;
@@ -33,6 +34,7 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
     checks.map(({ id, version }) => [id, version]),
     selectionOf(runOptions),
     pick(runOptions, ['seed', 'shard', 'vantage', 'disambiguate', 'timeoutMs']),
+    // A run that is not shared belongs to one caller.
     isShared || caller,
   ]);
 
@@ -40,7 +42,7 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
 async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say }: Call): Promise<RunRecord | undefined> {
   const record = onRerun === 'probe' ? undefined : await stored.read();
   if (record === undefined || !stored.usage.callers.includes(caller)) return record;
-  // This call has used the record before. Outside watch mode, a repeated call must see the current state of the cluster.
+  // This caller has used the record before, so this is a repeated call. Only watch mode reuses the record then, and only if its run was complete.
   if (onRerun === undefined || record.ended?.interrupted !== undefined) return undefined;
   say(`aisbf-check: judging the run of ${record.started.at} again; no probe is sent. AISBF_CHECK_WATCH=probe probes on every re-run.\n`);
   stored.resetUsage();
@@ -65,6 +67,7 @@ function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePla
 
 /** Returns the run for one call of `clusterTests`. The first file of a suite probes the cluster. Other files, and re-runs in watch mode, evaluate its record. */
 export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
+  // A caller is identified by its test file and its filters.
   const caller = JSON.stringify([call.testFile, plan.shown]);
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
@@ -86,7 +89,8 @@ export function runFollowUp(
 ): Promise<RunChecksResult> {
   return stored.locked(async () => {
     const spent = stored.totalSpent(view.record);
-    const result = await runInSession(folder, adjustOptions(followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent)));
+    const options = followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent);
+    const result = await runInSession(folder, adjustOptions(options));
     stored.appendRequests(view.record, result.view.record.observations, result.view.record.ended?.spent);
     return result;
   });

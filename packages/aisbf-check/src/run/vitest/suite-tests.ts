@@ -17,9 +17,14 @@ import { sentenceOf } from './test-names.js';
 export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOptions['names']): void {
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
-  const selected = view.cells.filter(({ cell, verdict }) => verdict.status !== 'not-applicable' && selects(plan.shown, cell));
-  if (selected.length === 0 && plan.isShared && Object.keys(plan.shown).length > 0) {
-    const reasons = document.checks.filter(({ id }) => plan.shown['check']?.includes(id)).flatMap(({ reason }) => reason ?? []);
+  const { shown: filters } = plan;
+  const testCases = view.cells.map(({ id, cell, verdict }) => ({ id, testCase: cell, status: verdict.status }));
+  const selected = testCases.filter(({ testCase, status }) => status !== 'not-applicable' && selects(filters, testCase));
+  const filtersSharedRun = plan.isShared && Object.keys(filters).length > 0;
+  if (filtersSharedRun && selected.length === 0) {
+    // A check that did not run has a reason, which may explain why nothing is selected.
+    const selectedChecks = document.checks.filter(({ id }) => filters['check']?.includes(id));
+    const reasons = selectedChecks.flatMap(({ reason }) => reason ?? []);
     const why = ['the filters select no test case', ...reasons].join('; ');
     throw new Error(`Failed to define the tests: ${why}. Please change the filters or the cluster file.`);
   }
@@ -28,10 +33,12 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOpt
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
   for (const finding of findingTests(run.result, failOn)) defineFindingTest(finding, retry);
-  // Inconclusive test cases may only be skipped, which would let the suite pass.
+  // A run can be inconclusive although its tests are only skipped. This extra test keeps the suite from passing then.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
-  for (const { id, cell } of sortBy(selected, [({ cell }) => plan.shown['check']?.indexOf(cell.check) ?? 0])) {
-    const name = names === 'sentence' ? terminalText(sentenceOf(cell, plan.subject.cluster)) : id;
+  // The tests follow the order in which the user listed the checks.
+  const ordered = sortBy(selected, [({ testCase }) => filters['check']?.indexOf(testCase.check) ?? 0]);
+  for (const { id, testCase } of ordered) {
+    const name = names === 'sentence' ? terminalText(sentenceOf(testCase, plan.subject.cluster)) : id;
     defineCaseTest({ id, name, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

@@ -17,7 +17,8 @@ export interface TestNode {
   readonly id: string;
   readonly url: string;
   /**
-   * Sends a request to this node, with the limits, budget, proxy, TLS settings and record of the run. It needs the same permissions as a spec.
+   * Sends a request to this node, with the limits, budget, proxy, TLS settings and record of the run. It needs the same permissions as a request in
+   * a spec, which is a test written in YAML.
    * @param line the method and path, such as `POST /api/v1/embeddings`, or only the path for a GET
    * @throws if the request is not allowed, gets no response, or exceeds the budget
    */
@@ -28,9 +29,15 @@ export interface TestNode {
 async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, get: GetOptions): Promise<Outcome> {
   const { started } = view.record;
   const limit = cluster.budget?.requests;
+  // A withheld outcome means that the request was not sent.
   if (limit !== undefined && stored.totalSpent(view.record).requests >= limit)
     return withheld('budget', `the budget of ${limit} requests is used up`);
-  const session = new Session(cluster, new AbortController().signal, () => undefined, `aisbf-check/${started.tool}`, [], true, started);
+  const neverAborted = new AbortController().signal;
+  const ignoreEvent = (): undefined => undefined;
+  const userAgent = `aisbf-check/${started.tool}`;
+  const noExtraSecrets = [] as const;
+  const hasCustomChecks = true;
+  const session = new Session(cluster, neverAborted, ignoreEvent, userAgent, noExtraSecrets, hasCustomChecks, started);
   try {
     const sent = await sendHttp(session, getRequest(view.ctx, get));
     stored.appendRequests(view.record, [sent], session.budget.spent);
@@ -41,6 +48,7 @@ async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun,
   }
 }
 
+/** Sends a request as a one-step spec in a run of its own, so that the permission and safety rules for specs apply. */
 async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: string, options: RequestOptions): Promise<Outcome> {
   const specs = await requestAsSpec(line, node, options, plan.subject.cluster);
   const { view } = await runFollowUp(plan, run, (followUp) => ({
@@ -48,8 +56,11 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
     cluster: { ...followUp.cluster, specs },
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));
-  const result = view.cells[0]?.verdict;
-  const outcome = result?.evidence.map((key) => view.seen.get(key)?.outcome)[0];
+  const { cells: testCases, seen: observationsByKey } = view;
+  // The run has one test case. The first key in its evidence is that of the request.
+  const result = testCases[0]?.verdict;
+  const requestKey = result?.evidence[0];
+  const outcome = requestKey === undefined ? undefined : observationsByKey.get(requestKey)?.outcome;
   if (outcome !== undefined && result?.status !== 'not-evaluated') return outcome;
   const advice = result?.data['allow'] === undefined ? 'see aisbf-check explain specs' : `allow ${result.data['allow']} in clusterTests`;
   throw new Error(`Failed to send ${line} to ${node}: ${result?.reason}. Please ${advice}.`);
@@ -62,7 +73,9 @@ export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
   async function send(line: string, node: string, options: RequestOptions): Promise<Outcome> {
     const { as, ...others } = options;
     const path = /^GET\s+(\/\S*)$/.exec(line)?.[1];
-    const needsSpec = as === NOBODY || cluster.dashboards?.some(({ id }) => id === as) === true || Object.keys(others).length > 0;
+    // Only a spec understands a dashboard account, the explicit name for "no token", and options other than `as`.
+    const isDashboardAccount = cluster.dashboards?.some(({ id }) => id === as) === true;
+    const needsSpec = as === NOBODY || isDashboardAccount || Object.keys(others).length > 0;
     if (path === undefined || needsSpec) return sendAsSpec(plan, run, line, node, options);
     const bearer = as === undefined ? asNobody : asIdentity(findByIdOrThrow('identity', as, cluster.identities).id);
     return run.stored.locked(() => sendGet(cluster, run, { to: toNode(node), bearer, path }));

@@ -21,7 +21,7 @@ export interface AllureDetails {
 
 /** How one attempt of a Vitest test ends. It is plain data, because it travels between processes. */
 export interface TestOutcome {
-  /** Both `failed` and `broken` fail the test. Allure shows the difference: a broken test has no result. */
+  /** Both `failed` and `broken` fail the test. `broken` is Allure's term for a test that could not reach a result. */
   readonly state: 'passed' | 'failed' | 'broken' | 'skipped';
   /** The error message, or the reason for skipping. It is safe to print on a terminal. */
   readonly message: string;
@@ -37,14 +37,14 @@ export interface TestOutcome {
   readonly allure?: AllureDetails | undefined;
 }
 
-/** The test of one test case. */
+/** The Vitest test that shows one test case of a run. */
 export interface CaseTest {
   readonly id: CaseId;
   readonly name: string;
   readonly outcome: TestOutcome;
 }
 
-/** The test of a finding. */
+/** The Vitest test that shows a finding, which is a diagnosed cause of failures. */
 export interface FindingTest {
   readonly name: string;
   readonly outcome: TestOutcome;

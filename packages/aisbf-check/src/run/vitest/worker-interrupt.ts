@@ -21,13 +21,14 @@ function writeAfterInterrupt(text: string): void {
 }
 
 /**
- * Runs `work`, and lets it remove its test data if the worker gets a signal or loses Vitest. The worker then ends, as it would have
- * without this function.
+ * Runs `work` in a Vitest worker, and lets it remove its test data from the cluster if the worker gets a signal or Vitest exits. The worker then
+ * ends, as it would have without this function.
  */
 export async function withCleanupOnInterrupt<T>(
   { allow }: Cluster,
   work: (options: Pick<RunChecksOptions, 'signal' | 'onTestData'>) => Promise<T>,
 ): Promise<T> {
+  // Without the permission `mutates`, a run writes no test data.
   if (!allow.includes('mutates')) return work({});
   if (!isMainThread) process.stderr.write(THREAD_WARNING);
   const controller = new AbortController();
@@ -38,7 +39,10 @@ export async function withCleanupOnInterrupt<T>(
     process.kill(process.pid, 'SIGKILL');
   };
   const onDisconnect = (): void => controller.abort('Vitest has exited');
-  const onSigterm = (): void => void setTimeout(() => process.connected && leftovers.report(), REPORT_AFTER_SIGTERM_MS);
+  const reportIfVitestIsAlive = (): void => {
+    if (process.connected) leftovers.report();
+  };
+  const onSigterm = (): void => void setTimeout(reportIfVitestIsAlive, REPORT_AFTER_SIGTERM_MS);
   using _signals = listenForSignals({ onFirst: (signal) => controller.abort(signal), onForce: endWorker });
   process.on('disconnect', onDisconnect).on('SIGTERM', onSigterm);
   try {

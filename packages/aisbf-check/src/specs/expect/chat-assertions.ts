@@ -11,13 +11,20 @@ import { quote } from './matchers.js';
 import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
 import { evaluateSchema } from './response-assertions.js';
 
+/*
+ * Evaluates the expectations that a spec (a test that the user wrote in YAML) has of a chat. Each `evaluate` function returns undefined if the
+ * expectation is met, a mismatch if it is not, and `undecided` if the response does not show it.
+ */
+
 /** A chat that completed. */
 export interface Completion {
   readonly http: HttpResponse;
+  /** What was parsed from the response: the text, the provider that served it, and the token count. */
   readonly meaning: ChatMeaning;
   readonly durationMs: number;
   /** The providers that the route may send the prompt to, as the node lists them. It is undefined if the node does not list them. */
   readonly members: readonly string[] | undefined;
+  /** The values of the spec's `{{variables}}`, which the `fill` functions insert. */
   readonly variables: Variables;
 }
 
@@ -38,15 +45,16 @@ function describeAnswer({ http, meaning }: Completion): string {
 
 type ExpectedCall = Extract<Expected, { kind: 'toolCall' }>;
 
+/** Tests the arguments of a tool call. The spec maps JMESPath expressions to matchers. */
 function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: ExpectedCall, variables: Variables): Evaluation {
-  const json = tryParseJson(call.arguments === '' ? '{}' : call.arguments);
-  if (json === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
+  const parsed = tryParseJson(call.arguments === '' ? '{}' : call.arguments);
+  if (parsed === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
   for (const [template, matcher] of Object.entries(matchers)) {
     const expression = fillExpression(template, variables);
-    const projection = applyExpression(expression, json.json);
+    const projection = applyExpression(expression, parsed.json);
     const value = 'value' in projection ? projection.value : null;
     const evaluation = evaluateMatcher(`argument ${expression} of ${call.name}`, value, fillMatcher(matcher, variables));
-    if (evaluation !== undefined) return { ...evaluation, received: quote(toJson(json.json)) };
+    if (evaluation !== undefined) return { ...evaluation, received: quote(toJson(parsed.json)) };
   }
   return undefined;
 }
@@ -56,9 +64,11 @@ function evaluateToolCall(completion: Completion, expected: ExpectedCall): Evalu
   const calls = completionDetails(completion.http).toolCalls.filter((call) => call.name === name);
   if (calls.length === 0) return mismatch(`a call of ${name}`, describeAnswer(completion));
   const evaluations = calls.map((call) => evaluateArguments(call, expected, completion.variables));
-  return evaluations.includes(undefined) ? undefined : evaluations[0];
+  const hasMatchingCall = evaluations.includes(undefined);
+  return hasMatchingCall ? undefined : evaluations[0];
 }
 
+/** Requires that only allowed providers served the chat, and that the route cannot reach any other provider. */
 function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowed: readonly string[]): Evaluation {
   const expected = `only the providers ${allowed.join(', ')}`;
   if (servedBy !== undefined && !allowed.includes(servedBy)) return mismatch(expected, `a response from ${servedBy}`);

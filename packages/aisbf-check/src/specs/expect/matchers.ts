@@ -3,12 +3,14 @@ import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 
-const MAX_QUOTED = 200;
+// A matcher holds the conditions that a user's YAML test places on a value, such as `{ min: 1, max: 5 }`. This file tests and describes matchers.
+
+const MAX_QUOTE_LENGTH = 200;
 
 /** Returns a value as JSON on one line, truncated if it is long. */
 export function quote(value: Json): string {
   const text = JSON.stringify(value);
-  return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text;
+  return text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH).toWellFormed()}…` : text;
 }
 
 export function typeOf(value: Json): JsonType {
@@ -31,6 +33,7 @@ function hasFields(value: Json | undefined, part: Json): boolean {
   return Object.entries(part).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
 }
 
+/** Looks for a substring in a string, an item in a list, or fields in an object. Returns undefined if the types do not fit. */
 function contains(value: Json, part: Json): boolean | undefined {
   if (typeof value === 'string') return typeof part === 'object' ? undefined : value.includes(String(part));
   if (isJsonList(value)) return value.some((item) => hasFields(item, part));
@@ -40,13 +43,14 @@ function contains(value: Json, part: Json): boolean | undefined {
 const negate = (holds: boolean | undefined): boolean | undefined => (holds === undefined ? undefined : !holds);
 
 /**
- * Tests a value against a matcher, which holds the conditions of an expectation in a spec. Returns undefined if a condition does not apply to
- * the type of the value. `not` passes undefined through, so that `not: { contains: x }` cannot pass on a misspelt field.
+ * Tests a value against all conditions of a matcher. Returns undefined if a condition does not apply to the type of the value.
+ * `not` passes undefined through, so that `not: { contains: x }` cannot pass on a misspelt field.
  */
 export function meets(value: Json, matcher: Matcher): boolean | undefined {
   const { equals, matches, oneOf, min, max, length, type, not } = matcher;
   const number = typeof value === 'number' ? value : undefined;
   const size = lengthOf(value);
+  // Each result is true if the condition is absent or met, false if it is not met, and undefined if it does not apply.
   const results = [
     equals === undefined || isEqual(value, equals),
     matches === undefined || (typeof value === 'string' ? new RegExp(matches).test(value) : undefined),
@@ -61,11 +65,14 @@ export function meets(value: Json, matcher: Matcher): boolean | undefined {
   return results.includes(undefined) ? undefined : results.every(Boolean);
 }
 
-/** Returns true if a matcher compares with numbers. A header is then converted from text to a number. */
-export const isNumeric = ({ equals, oneOf = [], min, max, type, not }: Matcher): boolean =>
-  [equals, min, max, ...oneOf].some((value) => typeof value === 'number') || type === 'number' || (not !== undefined && isNumeric(not));
+/** Returns true if a matcher compares with numbers. The caller then converts the text of an HTTP header to a number. */
+export function isNumeric({ equals, oneOf = [], min, max, type, not }: Matcher): boolean {
+  const hasNumber = [equals, min, max, ...oneOf].some((value) => typeof value === 'number');
+  if (hasNumber || type === 'number') return true;
+  return not !== undefined && isNumeric(not);
+}
 
-/** Returns the predicate of a sentence: `to be 768`, `to contain "a" and to match /b/`. */
+/** Describes a matcher so that it completes "expected X ...", such as `to be 768` or `to contain "a" and to match /b/`. */
 export function describeMatcher({ equals, matches, contains: part, oneOf, min, max, length, type, not }: Matcher): string {
   const conditions = [
     equals !== undefined && `to be ${quote(equals)}`,

@@ -2,6 +2,8 @@ import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { describeMatcher, lengthOf, meets, quote } from './matchers.js';
 
+// The results of testing a response against one expectation of a spec, which is a test that the user wrote in YAML.
+
 /** A response does not meet an expectation. It is printed as `expected ..., got ...`. */
 export interface Mismatch {
   readonly kind: 'mismatch';
@@ -9,14 +11,16 @@ export interface Mismatch {
   readonly received: string;
   /** Both values, if a diff helps to compare them. */
   readonly diff?: { readonly expected: Json; readonly received: Json };
-  /** Set if the response came too late. The diagnosis discounts that if this machine was busy. */
+  /** Set if the response came too late: the measured time and the limit. The diagnosis ignores lateness if this machine was busy. */
   readonly late?: { readonly ms: number; readonly max: number };
 }
 
 /** The response does not show whether the expectation is met. */
 export interface Undecided {
   readonly kind: 'undecided';
+  /** The reason as a code. `sweep-truncated` means that a scan of Redis keys was cut short. */
   readonly because: 'not-in-response' | 'body-truncated' | 'sweep-truncated' | 'nobody-to-compare-with' | 'busy';
+  /** The reason as a sentence for the user. */
   readonly why: string;
 }
 
@@ -31,16 +35,21 @@ export const undecided = (why: string, because: Undecided['because'] = 'not-in-r
   why,
 });
 
-/** @param subject what the value is, such as `header etag` */
+/**
+ * Tests a value against the conditions of a matcher. Returns undefined if they are met.
+ * @param subject what the value is, such as `header etag`
+ */
 export function evaluateMatcher(subject: string, value: Json, matcher: Matcher): Mismatch | undefined {
   if (meets(value, matcher) === true) return undefined;
   const length = matcher.length === undefined ? undefined : lengthOf(value);
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
   const { equals } = matcher;
-  const diff = typeof equals === 'object' && equals !== null && { diff: { expected: equals, received: value } };
-  return { ...mismatch(`${subject} ${describeMatcher(matcher)}`, received), ...diff };
+  const result = mismatch(`${subject} ${describeMatcher(matcher)}`, received);
+  const expectsObjectOrList = typeof equals === 'object' && equals !== null;
+  return expectsObjectOrList ? { ...result, diff: { expected: equals, received: value } } : result;
 }
 
+/** Tests a duration against a limit. A mismatch reads `expected a response within 100 ms, got it after 250 ms`. */
 export function evaluateTime(subject: string, ms: number, max: number): Mismatch | undefined {
   return ms <= max ? undefined : { ...mismatch(`${subject} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
 }

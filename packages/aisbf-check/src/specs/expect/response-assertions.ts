@@ -11,11 +11,17 @@ import { applyExpression } from './jmespath.js';
 import { describeMatcher, isNumeric, meets, quote } from './matchers.js';
 import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
 
+/*
+ * Evaluates the expectations that a spec (a test that the user wrote in YAML) has of a response from HTTP, MySQL or Redis. Each `evaluate` function
+ * returns undefined if the expectation is met, a mismatch if it is not, and `undecided` if the response does not show it.
+ */
+
 /** A response with what is needed to evaluate it. */
 export interface Evaluated {
   readonly ctx: CheckContext;
   readonly response: Response;
   readonly durationMs: number;
+  /** The values of the spec's `{{variables}}`, which the `fill` functions insert. */
   readonly variables: Variables;
 }
 
@@ -29,13 +35,17 @@ const describeNonJson = (response: Response): string =>
 function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {
   if (DROPPED_HEADERS.has(name)) return undecided(`the header ${name} carries credentials, so it is never recorded`);
   const text = Object.hasOwn(headers, name) ? headers[name] : undefined;
-  if (text !== undefined)
-    return evaluateMatcher(`header ${name}`, isNumeric(matcher) && /^-?[\d.]+$/.test(text) ? Number(text) : text, matcher);
-  // A header that is missing does not contain what the spec forbids.
+  if (text !== undefined) {
+    const comparesAsNumber = isNumeric(matcher) && /^-?[\d.]+$/.test(text);
+    return evaluateMatcher(`header ${name}`, comparesAsNumber ? Number(text) : text, matcher);
+  }
+  // A missing header is tested as null. If the matcher does not apply to null, the header passes only if the matcher is a lone `not`.
   const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
-  return (meets(null, matcher) ?? onlyForbids) ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
+  const isMet = meets(null, matcher) ?? onlyForbids;
+  return isMet ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
 }
 
+/** Applies a JMESPath expression to the response, and tests the selected value. */
 function evaluateExpression({ response, variables }: Evaluated, template: string, matcher: Matcher): Evaluation {
   const expression = fillExpression(template, variables);
   const json = jsonIn(response);
@@ -53,6 +63,7 @@ export function evaluateSchema(subject: string, value: unknown, schema: JsonSche
   return mismatch(`${subject} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
 }
 
+/** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
 function evaluateShippedSchema({ ctx, response }: Evaluated, name: string): Evaluation {
   const schema = ctx.contract.schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);
@@ -101,6 +112,7 @@ export function evaluateResponse(evaluated: Evaluated, expected: Expected): Eval
   if (!BODY_EXPECTATIONS.includes(expected.kind)) return undefined;
   const evaluation = evaluateBody(evaluated, expected);
   if (!isTruncated(response)) return evaluation;
-  if (expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher)) return undefined;
+  const isProvenByPartialScan = expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher);
+  if (isProvenByPartialScan) return undefined;
   return response.kind === 'redis' ? undecided('the scan stopped at limits.maxScannedKeys', 'sweep-truncated') : TRUNCATED;
 }

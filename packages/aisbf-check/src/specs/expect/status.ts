@@ -6,35 +6,44 @@ import { matchesStatus } from '../../model/status-pattern.js';
 import type { SpecResult } from '../call-result.js';
 import { type Mismatch, mismatch } from './mismatch.js';
 
+/*
+ * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects. `Responded` holds a request, its HTTP response, and
+ * a `reading`, which is our interpretation of that response. The reading's `meaning` classifies the body, for example as `completed`.
+ */
+
 export interface StatusMismatch {
   readonly mismatch: Mismatch;
   readonly code: SpecResult['code'];
   readonly at: SourceLocation;
 }
 
-const describeResponse = ({ http, reading: { words } }: Responded): string =>
-  words === '' ? String(http.status) : `${http.status}: ${words}`;
+const describeResponse = ({ http, reading: { words: errorText } }: Responded): string =>
+  errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
 
+/** Returns the result code for a response whose status was not expected. */
 function codeOf({ http: { status }, reading }: Responded): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
   if (status === 429) return 'rate-limited';
   return status >= 500 || reading.isFromGateway ? 'unexpected-status' : 'unmet-expectation';
 }
 
+/** Whether the request was refused: with 401 or 403, or with an error in which AISBF itself, and not a gateway, rejects it. */
 function isRefusal({ http: { status }, reading }: Responded): boolean {
-  return status === 401 || status === 403 || (status >= 400 && !reading.isFromGateway && REJECTIONS.includes(reading.meaning.code));
+  if (status === 401 || status === 403) return true;
+  const isErrorFromNode = status >= 400 && !reading.isFromGateway;
+  return isErrorFromNode && REJECTIONS.includes(reading.meaning.code);
 }
 
 function mismatchOf(assertion: Assertion, exchange: Responded): Mismatch | undefined {
   const { http, request, reading } = exchange;
-  const received =
-    request.chat !== undefined && reading.meaning.code === 'completed' ? `${http.status} with a completion` : describeResponse(exchange);
+  const isCompletion = request.chat !== undefined && reading.meaning.code === 'completed';
+  const received = isCompletion ? `${http.status} with a completion` : describeResponse(exchange);
   if (assertion.kind === 'refused') return isRefusal(exchange) ? undefined : mismatch('a refusal', received);
   if (assertion.kind !== 'status' || matchesStatus(http.status, assertion.accepted)) return undefined;
   return mismatch(`status ${assertion.accepted.join(' or ')}`, received);
 }
 
-/** A node can send 200 and then an error: a rotation whose members all failed, a stream that breaks off, an empty completion. */
+/** Detects a failure behind an accepted status. A node can send 200 although all providers failed, a stream broke off, or the completion is empty. */
 function incompleteResponse({ http, request, reading: { meaning } }: Responded): Mismatch | undefined {
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
@@ -52,6 +61,7 @@ export function evaluateStatus(step: SpecStep, exchange: Responded): StatusMisma
     if (found !== undefined) return { mismatch: found, code: codeOf(exchange), at: assertion.at };
   }
   const incomplete = incompleteResponse(exchange);
+  // `garbage` is the result code for a truncated or malformed response.
   return incomplete && { mismatch: incomplete, code: 'garbage', at: step.at };
 }
 

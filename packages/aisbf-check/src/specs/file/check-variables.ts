@@ -4,17 +4,20 @@ import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { RUN_VARIABLES, variablesIn } from './variables.js';
 
-/** What the variables of one step can refer to. */
+/** What the `{{variables}}` in one step of a spec can refer to. A spec is a test that the user wrote in YAML. */
 export interface VariableScope {
   readonly cluster: Cluster;
+  /** The names of the tokens that the step runs with. */
   readonly identities: readonly string[];
-  /** The names that earlier steps have captured. */
+  /** The variables that earlier steps have captured from their responses. */
   readonly captured: ReadonlySet<string>;
-  /** The names that any step of the spec captures. */
+  /** The variables that any step of the spec captures. */
   readonly allCaptures: ReadonlySet<string>;
+  /** The variables that the spec's `each` table defines. */
   readonly eachNames: readonly string[];
 }
 
+/** Returns why a variable cannot be used in this step, or undefined if it can. */
 function variableProblem(name: string, { cluster, identities, captured, allCaptures, eachNames }: VariableScope): string | undefined {
   if (captured.has(name)) return undefined;
   if (allCaptures.has(name)) return `{{${name}}} is used before it is set: only a later step can use a capture`;
@@ -30,14 +33,15 @@ function variableProblem(name: string, { cluster, identities, captured, allCaptu
   return `unknown variable {{${name}}}${didYouMean(name, known) || `; use one of ${known.join(', ')}`}`;
 }
 
-/** Reports every variable in the keys and texts of a field that will have no value in the run. */
+/** Reports every variable that will have no value in the run. `field` is a YAML value, whose keys and nested values are checked too. */
 export function checkVariables(field: Field, scope: VariableScope): void {
   const problemsIn = (text: string): readonly string[] => variablesIn(text).flatMap((name) => variableProblem(name, scope) ?? []);
   if (typeof field.value === 'string') {
     for (const problem of problemsIn(field.value)) field.fail(problem);
-    const dotted = /\{\{\s*(\w+)\.[\w.]+\s*\}\}/.exec(field.value)?.[1];
-    if (dotted !== undefined && (scope.eachNames.includes(dotted) || scope.allCaptures.has(dotted))) {
-      field.fail(`a variable has no fields: give each value of {{${dotted}}} a variable of its own`);
+    // For `{{user.name}}`, this captures `user`.
+    const variableWithField = /\{\{\s*(\w+)\.[\w.]+\s*\}\}/.exec(field.value)?.[1];
+    if (variableWithField !== undefined && (scope.eachNames.includes(variableWithField) || scope.allCaptures.has(variableWithField))) {
+      field.fail(`a variable has no fields: give each value of {{${variableWithField}}} a variable of its own`);
     }
     if (/\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value))
       field.warn('environment variables are not expanded in specs, so this text is used as it is');

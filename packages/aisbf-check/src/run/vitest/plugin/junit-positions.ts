@@ -10,6 +10,7 @@ interface JUnitWriter {
 const isJUnitWriter = (reporter: unknown): reporter is JUnitWriter =>
   typeof reporter === 'object' && reporter !== null && 'writeTasks' in reporter && 'writeElement' in reporter;
 
+/** Patches the reporter so that it writes one test at a time. `position` holds the attributes for the test that is being written. */
 function addPositions(writer: JUnitWriter): void {
   const writeTasks = writer.writeTasks.bind(writer);
   const writeElement = writer.writeElement.bind(writer);
@@ -18,15 +19,20 @@ function addPositions(writer: JUnitWriter): void {
     writeElement(name, name === 'testcase' ? { ...attributes, ...position } : attributes, children);
   writer.writeTasks = async (tasks, filename) => {
     for (const task of tasks) {
+      // Only the tests of specs have a `specLine`. A failed test points at the line of its error instead.
       const { specLine } = task.meta;
-      const line = task.result?.errors?.[0]?.stacks?.[0]?.line ?? specLine;
+      const [error] = task.result?.errors ?? [];
+      const line = error?.stacks?.[0]?.line ?? specLine;
       position = specLine === undefined ? {} : { file: filename, line };
       await writeTasks([task], filename);
     }
   };
 }
 
-/** Adds the attributes `file` and `line` to the JUnit test cases of specs. It patches Vitest's JUnit reporter, which has no option or hook for a line. */
+/**
+ * Adds the attributes `file` and `line` to the JUnit test cases of specs, which are tests that the user wrote in YAML. It patches Vitest's JUnit
+ * reporter, which has no option or hook for a line.
+ */
 export function addJUnitPositions(vitest: Vitest): void {
   const reporters: unknown = Reflect.get(vitest, 'reporters');
   if (!Array.isArray(reporters)) return;

@@ -1,16 +1,19 @@
 import type { RunChecksOptions } from '../../run-checks.js';
 import type { BuiltInCheckName } from '../check-names.js';
 
-/** The options of `aisbfCheck`. Paths are relative to the root of the Vitest project. `Own` is the union of the ids of your custom checks. */
+/**
+ * The options of `aisbfCheck`, the Vitest plugin that runs specs (tests written in YAML). Paths are relative to the root of the Vitest project.
+ * `Own` is the union of the ids of your custom checks.
+ */
 export interface AisbfCheckOptions<Own extends string = never>
   extends Pick<RunChecksOptions, 'allow' | 'proxy' | 'record' | 'failOn' | 'timeoutMs'> {
   /** The path of the cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml`. */
   readonly cluster?: string | undefined;
   /**
-   * Checks that run in addition to the specs, so that the diagnosis can name the cause of more failures. Their findings become tests. They do not
-   * run if a file argument or `-t` selects only some specs. The default is none.
+   * Checks that run in addition to the specs, so that the diagnosis can name the cause of more failures. Their findings become tests. The checks do
+   * not run if a file argument or Vitest's `-t` selects only some specs. The default is none.
    */
   readonly checks?: 'all' | readonly (BuiltInCheckName | NoInfer<Own>)[] | undefined;
-  /** The path of an earlier run record, or `last-green`. Findings that this run also has do not fail any test. */
+  /** The path of an earlier run record, or `last-green` for the latest run that passed. Findings that the earlier run also had fail no test. */
   readonly baseline?: string | undefined;
 }

@@ -6,6 +6,9 @@ import type { AisbfCheckOptions } from './options.js';
 /** Vite uses forward slashes in paths on every system. */
 const toForwardSlashes = (path: string): string => path.replaceAll('\\', '/');
 
+/** Stands in for the content of a spec file until `transform` replaces it. It is valid as YAML and as JavaScript, so a YAML plugin accepts it too. */
+const PLACEHOLDER_SOURCE = '0';
+
 /** Returns the JavaScript that Vitest runs in place of a spec file. */
 function testModule(file: string): string {
   const entry = toForwardSlashes(join(packageFolder(), 'dist', 'vitest', 'spec-file-entry.js'));
@@ -13,7 +16,8 @@ function testModule(file: string): string {
 }
 
 /**
- * A Vitest plugin that runs the spec files named in the cluster file as test files, alongside the project's own tests.
+ * A Vitest plugin that runs spec files (tests written in YAML, and named in the cluster file) as test files, alongside the project's own tests.
+ * `Own` is the union of the ids of your custom checks.
  *
  *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });
  */
@@ -24,12 +28,11 @@ export function aisbfCheck<Own extends string = never>(options: AisbfCheckOption
       name: 'aisbf-check',
       enforce: 'pre',
       async configureVitest(context) {
-        // Vite loads the same configuration for a build or a dev server, which need none of this.
+        // The import is lazy, because Vite also loads this configuration for a build or a dev server.
         const { setUpProject } = await import('./project.js');
         specFiles = await setUpProject(context, options);
       },
-      // This text is valid as YAML and as JavaScript, so a YAML plugin of the project can transform it without an error.
-      load: (id) => (specFiles.has(id) ? '0' : undefined),
+      load: (id) => (specFiles.has(id) ? PLACEHOLDER_SOURCE : undefined),
     },
     {
       name: 'aisbf-check:spec-files',

@@ -9,6 +9,8 @@ import { RunnerProcess } from './runner-process.js';
 import { SpecFiles } from './spec-files.js';
 import { listenForWorkers } from './worker-socket.js';
 
+// Spec files hold tests that the user wrote in YAML. They are unrelated to Vitest's `TestSpecification`, which describes a test file to run.
+
 /** Returns the spec files of this project that Vitest is about to run on this machine. */
 async function selectedFiles(
   { vitest, project }: VitestPluginContext,
@@ -16,9 +18,11 @@ async function selectedFiles(
   specFiles: ReadonlySet<string>,
 ): Promise<readonly SelectedFile[]> {
   const { shard, sequence } = vitest.config;
-  const inShard = new Set(shard === undefined ? specifications : await new sequence.sequencer(vitest).shard([...specifications]));
+  const { sequencer: Sequencer } = sequence;
+  const inShard = new Set(shard === undefined ? specifications : await new Sequencer(vitest).shard([...specifications]));
   return specifications
-    .filter((specification) => inShard.has(specification) && specification.project === project && specFiles.has(specification.moduleId))
+    .filter((specification) => inShard.has(specification))
+    .filter((specification) => specification.project === project && specFiles.has(specification.moduleId))
     .map(({ moduleId, testNamePattern, testLines }) => ({
       file: moduleId,
       namePattern: testNamePattern ?? project.serializedConfig.testNamePattern,
@@ -38,23 +42,23 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const cluster = await findClusterFile({ option: options.cluster, env: currentEnv(), cwd: root });
   const specFiles = await SpecFiles.include(project, resolve(cluster));
   if (vitest.config.watch) specFiles.watch(vitest.vite.watcher);
-  const say = (text: string): void => vitest.logger.error(text.trimEnd());
-  const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say, onEnd: (remove) => vitest.onClose(remove) });
+  const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
+  const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
   let files: readonly SelectedFile[] = [];
   let runner: RunnerProcess | undefined;
 
-  // The runner starts at the first request of a worker, so `globalSetup` has already run. `vitest list` selects no file, so nothing is probed.
+  // The runner starts at the first request of a worker, so the user's `globalSetup` has already run. For `vitest list`, `files` is empty and nothing is probed.
   function startRunner(): RunnerProcess {
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
     const job = { options: { ...options, cluster }, sessionFolder: folder, withAllure, isWatching: vitest.config.watch, files };
-    const started = new RunnerProcess(job, { cwd: root, env: currentEnv() });
-    vitest.onCancel(() => started.cancel());
-    void started.started.then((reply) => {
+    const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
+    vitest.onCancel(() => newRunner.cancel());
+    void newRunner.started.then((reply) => {
       specFiles.haveMistakes = reply.type === 'error';
-      if (reply.type === 'run' && reply.notices.length > 0) say(reply.notices.join('\n'));
+      if (reply.type === 'run' && reply.notices.length > 0) printMessage(reply.notices.join('\n'));
     });
-    return started;
+    return newRunner;
   }
 
   function handleRequest(request: WorkerRequest): Promise<Reply> {
@@ -74,6 +78,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     endRun();
     socket.close();
   });
+  // This reporter prints nothing. It only hooks into the phases of a Vitest run.
   const reporter: Reporter = {
     onInit: () => addJUnitPositions(vitest),
     async onTestRunStart(specifications) {
@@ -81,7 +86,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       files = await selectedFiles(context, specifications, specFiles.all);
     },
     onTestCaseReady({ id, module }) {
-      // The worker runs the tests of findings even if a name filter excludes them. Reporters read this copy of the task, which still says `skip`.
+      // Our workers run the tests of findings even if a name filter excludes them. The main process still has such a test marked as `skip`,
+      // so its mode is corrected here for the other reporters.
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },

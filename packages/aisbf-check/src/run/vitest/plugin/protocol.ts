@@ -2,12 +2,17 @@ import type { CaseId } from '../../../model/case-id.js';
 import type { CaseTest, FindingTest, Position, TestOutcome } from '../test-outcome.js';
 import type { AisbfCheckOptions } from './options.js';
 
+/*
+ * The messages between Vitest's workers, our plugin in Vitest's main process, and the runner process that probes the cluster.
+ * A spec is a test that the user wrote in YAML.
+ */
+
 declare module 'vitest' {
   interface ProvidedContext {
     aisbfCheck: {
       /** The socket on which the plugin serves the requests of workers. */
       readonly socket: string;
-      /** Mirrors Vitest's option of the same name. Reporters print a location in the name of every test that has one. */
+      /** Mirrors Vitest's option of the same name. Without it, tests get no location, because reporters would print the location in their names. */
       readonly includeTaskLocation: boolean;
     };
   }
@@ -58,6 +63,7 @@ export type WorkerRequest =
 
 export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
 
+/** The reply to a request. It has the type of the request, or `error`. */
 export type Reply =
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }

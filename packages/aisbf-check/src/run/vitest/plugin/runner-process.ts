@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import { packageFolder } from '../../../model/package-info.js';
 import { CANCEL, type Reply, type RunJob, type RunnerRequest, type WorkerRequest } from './protocol.js';
 
+const STDERR_FD = 2;
+
 const runnerExitReply = (why: string): Reply => ({
   type: 'error',
   error: { state: 'broken', message: `Failed to run the specs: the process that runs them ${why}. Please run them again.` },
 });
 
-/** The process that probes the cluster during one run of Vitest. It handles one request at a time. */
+/** A handle on the child process (the runner) that probes the cluster during one run of Vitest. The runner handles one request at a time. */
 export class RunnerProcess {
   readonly #child: ChildProcess;
   /** The runner's reply to the initial job, which arrives when the run has finished or failed to start. */
@@ -16,19 +18,19 @@ export class RunnerProcess {
   #lastReply: Promise<unknown>;
   #onReply: (reply: Reply) => void = () => undefined;
   /** The error with which all requests end after the process has exited. */
-  #lost: Reply | undefined;
+  #exitReply: Reply | undefined;
 
   constructor(job: RunJob, options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv }) {
     this.#child = fork(join(packageFolder(), 'dist', 'vitest', 'runner-entry.js'), {
       ...options,
       execArgv: [],
       serialization: 'advanced',
-      // Vitest's stdout may hold a JSON report, so whatever a check of the user prints goes to stderr.
-      stdio: ['ignore', 2, 2, 'ipc'],
+      // Vitest's stdout may hold a JSON report, so whatever a custom check prints goes to stderr.
+      stdio: ['ignore', STDERR_FD, STDERR_FD, 'ipc'],
     });
     this.#child.on('message', (reply: Reply) => this.#onReply(reply));
-    this.#child.on('error', (error) => this.#lose(`failed (${error.message})`));
-    this.#child.on('exit', (code, signal) => this.#lose(`ended with ${signal ?? `exit code ${code}`}`));
+    this.#child.on('error', (error) => this.#failRequests(`failed (${error.message})`));
+    this.#child.on('exit', (code, signal) => this.#failRequests(`ended with ${signal ?? `exit code ${code}`}`));
     this.started = this.#send({ type: 'run', job });
     this.#lastReply = this.started;
   }
@@ -54,14 +56,14 @@ export class RunnerProcess {
 
   #send(request: RunnerRequest): Promise<Reply> {
     return new Promise((resolve) => {
-      if (this.#lost !== undefined) return resolve(this.#lost);
+      if (this.#exitReply !== undefined) return resolve(this.#exitReply);
       this.#onReply = resolve;
       this.#child.send(request);
     });
   }
 
-  #lose(why: string): void {
-    this.#lost ??= runnerExitReply(why);
-    this.#onReply(this.#lost);
+  #failRequests(why: string): void {
+    this.#exitReply ??= runnerExitReply(why);
+    this.#onReply(this.#exitReply);
   }
 }

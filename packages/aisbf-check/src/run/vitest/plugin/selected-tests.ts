@@ -11,7 +11,9 @@ import type { Subject } from '../../run-checks.js';
 import { specTestName } from '../test-names.js';
 import type { SelectedFile } from './protocol.js';
 
-/** A spec and its tests, which are known before anything is sent. It may also be a short form: a `routes` or `consistency` item of the cluster file. */
+// Lists the Vitest tests of the specs before anything is sent, and applies Vitest's filters to them. A spec is a test that the user wrote in YAML.
+
+/** A spec and its tests. It may also be a short form: a `routes` or `consistency` item of the cluster file, which is shown like a spec. */
 export interface ListedSpec {
   /** It is absent for a short form, whose tests belong to other checks. */
   readonly spec?: Spec;
@@ -22,38 +24,50 @@ export interface ListedSpec {
   readonly tests: readonly { readonly id: CaseId; readonly name: string }[];
 }
 
+/** Lists the test cases of the checks with these ids. */
 function casesOf({ cluster, checks }: Subject, ids: readonly string[]): readonly TestCase[] {
+  // A contract is the expected behaviour of an AISBF release. The release is not detected yet, so the first possible contract is used.
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) return [];
+  // The seed is empty, because no probe is built here.
   const ctx = { cluster, contract, seed: '' };
-  return ids.flatMap((id) => checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined)?.cells(ctx) ?? []);
+  return ids.flatMap((id) => {
+    const applicableCheck = checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined);
+    // The `cells` function of a check lists its test cases.
+    return applicableCheck?.cells(ctx) ?? [];
+  });
 }
+
+/** A route has tests of several checks. The tests of these checks begin with the check's id, to keep their names distinct. */
+const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
 
 function testName(testCase: TestCase, identities: readonly string[]): string {
-  const { check, part } = testCase;
-  const aspect = ['latency', 'cost', 'streaming'].includes(check) ? [check, ...(part === undefined ? [] : [`(${part})`])] : [];
-  return [...aspect, specTestName(testCase, { identities })].join(' ');
+  const { check, part: variant } = testCase;
+  const name = specTestName(testCase, { identities });
+  if (!CHECKS_NAMED_IN_TESTS.includes(check)) return name;
+  return variant === undefined ? `${check} ${name}` : `${check} (${variant}) ${name}`;
 }
 
-/** Lists the specs that have a test. A spec for a draining node has none, and Vitest fails an empty suite. */
+/** Lists the specs that have a test. A spec that targets only a drained node has none, and is omitted because Vitest fails an empty suite. */
 export function listSpecs(subject: Subject, clusterFile: string): readonly ListedSpec[] {
   const { cluster } = subject;
-  const checks = uniq([...[...checksByShortForm(cluster).values()].flat(), SPECS_CHECK]);
+  const shortFormChecks = [...checksByShortForm(cluster).values()].flat();
+  const checks = uniq([...shortFormChecks, SPECS_CHECK]);
   const casesByName = groupedBy(casesOf(subject, checks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
-  const list = (name: string, identities: readonly string[]) => ({
+  const nameAndTests = (name: string, identities: readonly string[]) => ({
     name: terminalText(name),
     tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, identities) })),
   });
   const listShortForm = (name: string, identities: readonly string[]) => ({
-    ...list(name, identities),
+    ...nameAndTests(name, identities),
     file: clusterFile,
     at: positions.get(name),
   });
   return [
     ...cluster.routes.map(({ id, identities }) => listShortForm(routeSpecName(id), identities)),
     ...cluster.consistency.map(({ id }) => listShortForm(consistencySpecName(id), [])),
-    ...(cluster.specs ?? []).map((spec) => ({ ...list(spec.name, spec.identities), spec, file: resolve(spec.file), at: spec.at })),
+    ...(cluster.specs ?? []).map((spec) => ({ ...nameAndTests(spec.name, spec.identities), spec, file: resolve(spec.file), at: spec.at })),
   ].filter(({ tests }) => tests.length > 0);
 }
 

@@ -1,4 +1,5 @@
-// This module runs in Vitest's workers, once for each spec file. It only shows results, so it loads no code that probes or evaluates.
+// This module runs in Vitest's workers, once for each spec file (a YAML file with the user's tests). It fetches the results from our plugin and
+// defines Vitest tests for them, so it loads no code that probes or evaluates.
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { beforeAll, describe, inject, test } from 'vitest';
@@ -19,13 +20,16 @@ const retry: Retry = async (cases, retryNumber) => {
   return reply.type === 'retry' ? reply.outcomes : [];
 };
 
+/** Defines a Vitest suite for one spec, and points the suite and its tests at the spec's line in the YAML file. */
 function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof describe> {
   const collector = describe(name, () => {
     for (const caseTest of tests) defineCaseTest(caseTest, retry);
     for (const task of [collector.suite, ...collector.tasks]) {
-      if (location === undefined || task === undefined || task.type === 'collector') continue;
+      if (location === undefined) continue;
+      // A collector is a nested `describe` that Vitest has not resolved yet.
+      if (task === undefined || task.type === 'collector') continue;
       task.meta.specLine = location.line;
-      // Vitest would take the location from the generated code. Editors and `FILE:LINE` need that of the spec.
+      // Vitest would take the location from the generated code. Editors and `FILE:LINE` filters need the location in the YAML file.
       if (inject('aisbfCheck').includeTaskLocation) task.location = location;
     }
   });
@@ -38,10 +42,11 @@ export async function defineSpecFile(file: string): Promise<void> {
   if (reply.type !== 'tests') return;
   const { findings, specs } = reply.tests;
   for (const finding of findings) defineFindingTest(finding, retry);
-  const [first] = specs.map(defineSpec);
-  if (first === undefined) test.skip('no spec of this file has a test');
-  // A name filter selects specs. The findings about those specs must not be filtered out.
+  const [firstSuite] = specs.map(defineSpec);
+  if (firstSuite === undefined) test.skip('no spec of this file has a test');
+  // A name filter selects specs, but must not hide the findings about them. The tests at the top level of the file are those of the findings.
   beforeAll(() => {
-    for (const task of first?.suite?.file.tasks ?? []) if (task.type === 'test') task.mode = 'run';
+    const topLevelTasks = firstSuite?.suite?.file.tasks ?? [];
+    for (const task of topLevelTasks) if (task.type === 'test') task.mode = 'run';
   });
 }

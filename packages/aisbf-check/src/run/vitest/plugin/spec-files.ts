@@ -8,12 +8,13 @@ type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unkno
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
-/** Keeps the spec files of a cluster registered as test files of a Vitest project, also in watch mode. */
+/** Keeps the spec files of a cluster (YAML files with the user's tests) registered as test files of a Vitest project, also in watch mode. */
 export class SpecFiles {
   /** A file stays in this set when the cluster file no longer names it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
+  /** The spec files that the cluster file names now. */
   #current: readonly string[] = [];
 
   private constructor(
@@ -21,7 +22,7 @@ export class SpecFiles {
     readonly clusterFile: string,
   ) {}
 
-  /** Appends the spec files to the project's `include`. That setting is already resolved, so Vitest's default or the user's value is kept. */
+  /** Appends the spec files to the project's `include` setting. Vitest has already filled in its default, so the existing patterns are kept. */
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
     const files = new SpecFiles(project, clusterFile);
     await files.#refresh();
@@ -30,15 +31,17 @@ export class SpecFiles {
 
   /** Registers new spec files, and re-runs all spec files after a change that affects them all. Vitest re-runs a single saved file by itself. */
   watch(watcher: Watcher): void {
+    // The handler emits events on the watcher itself, and must ignore those.
     let isEmitting = false;
     const onEvent = async (path: string): Promise<void> => {
-      if (isEmitting || (path !== this.clusterFile && !/\.(ya?ml|json)$/i.test(path))) return;
+      const isRelevant = path === this.clusterFile || /\.(ya?ml|json)$/i.test(path);
+      if (isEmitting || !isRelevant) return;
       const affectsAll = path === this.clusterFile || (this.haveMistakes && this.all.has(path));
       const added = await this.#refresh();
       watcher.add([...added]);
       isEmitting = true;
       for (const file of added) watcher.emit('add', file);
-      for (const file of affectsAll ? this.#current : []) watcher.emit('change', file);
+      if (affectsAll) for (const file of this.#current) watcher.emit('change', file);
       isEmitting = false;
     };
     watcher.add([this.clusterFile, ...this.all]);

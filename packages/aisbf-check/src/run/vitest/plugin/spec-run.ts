@@ -18,6 +18,11 @@ import type { FindingTest, Retry, TestOutcome } from '../test-outcome.js';
 import type { FileTests, RunJob } from './protocol.js';
 import { type ListedSpec, listSpecs, selectTests } from './selected-tests.js';
 
+/*
+ * Runs the specs (tests that the user wrote in YAML) for our Vitest plugin, and converts the results to Vitest tests. A short form is a `routes` or
+ * `consistency` item of the cluster file, which is shown like a spec.
+ */
+
 /** The results of one run of Vitest, which all spec files share. */
 export interface SpecRun {
   /** The lines to print before the first test. */
@@ -33,14 +38,15 @@ function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: reado
   const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
   const isFullRun = countTests(selected) === countTests(all);
   const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
-  const included = checks.flatMap((check) =>
-    isFullRun && (check.id === SPECS_CHECK || extraChecks.includes(check)) ? check : onlyCases([check], cases),
-  );
-  const names = selected.flatMap(({ spec }) => spec?.name ?? []);
+  const runsInFull = (check: Subject['checks'][number]): boolean => isFullRun && (check.id === SPECS_CHECK || extraChecks.includes(check));
+  const included = checks.flatMap((check) => (runsInFull(check) ? [check] : onlyCases([check], cases)));
+  const names = selected.map(({ spec }) => spec?.name).filter((name) => name !== undefined);
+  // A short form has no `spec`, so a selection with one cannot be expressed as a list of spec names.
+  const hasOnlySpecs = names.length === selected.length;
   return {
     checks: included,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    specs: !isFullRun && names.length === selected.length ? names : undefined,
+    specs: !isFullRun && hasOnlySpecs ? names : undefined,
   };
 }
 
@@ -54,10 +60,12 @@ const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTes
       cases: [],
     }));
 
-/** Picks the file that shows a finding, which is normally the first. In watch mode it is a file that the finding affects, so that fixing that file clears it. */
+/** Picks the file that shows a finding: normally the first file. In watch mode it is a file with an affected test, so that fixing that file clears the finding. */
 function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWatching }: RunJob): string {
   const explained = new Set(isWatching ? cases : []);
-  return (selected.find(({ tests }) => tests.some(({ id }) => explained.has(id))) ?? selected[0])?.file ?? '';
+  const affectedSpec = selected.find(({ tests }) => tests.some(({ id }) => explained.has(id)));
+  const owner = affectedSpec ?? selected[0];
+  return owner?.file ?? '';
 }
 
 function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
@@ -96,16 +104,21 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   if (selected.length === 0)
     return { notices: warnings, testsOf: (file) => ({ findings: [], specs: suitesOf(all, file) }), retry: async () => [] };
 
-  const compared = { cluster, checks, known: checks, narrowedTo: narrowedBy(narrowed, undefined) };
-  const baseline = await readBaseline(options.baseline, compared, { cwd: process.cwd() });
+  // The baseline is an earlier run, whose findings fail no test. `readBaseline` needs to know what this run covers, to compare the two.
+  const noVantage = undefined;
+  const currentRun = { cluster, checks, known: checks, narrowedTo: narrowedBy(narrowed, noVantage) };
+  const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
   const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
-  const findings = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
+  const findingsByFile = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
     fileFor(finding, selected, job),
   );
-  const headlines = result.document.findings.map((finding) => terminalText(findingHeadline(finding, styleOf(false), Infinity)));
+  const useColor = false;
+  const unlimitedWidth = Number.POSITIVE_INFINITY;
+  const headlines = result.document.findings.map((finding) => terminalText(findingHeadline(finding, styleOf(useColor), unlimitedWidth)));
 
+  // Retries share the budget of the first run, so their spending is added up.
   let spent = addSpent(NOTHING_SPENT, result.view.record.ended?.spent);
   const retry = createRetry(outcomes, async (cases) => {
     const retryResult = await runInSession(sessionFolder, {
@@ -117,7 +130,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   });
   return {
     notices: [...warnings, ...headlines],
-    testsOf: (file) => ({ findings: findings[file] ?? [], specs: suitesOf(all, file, outcomes) }),
+    testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(all, file, outcomes) }),
     retry,
   };
 }

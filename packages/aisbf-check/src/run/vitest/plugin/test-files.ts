@@ -5,28 +5,32 @@ import { readConfigurationText } from '../../../cluster-file/read-text.js';
 import { readYaml } from '../../../cluster-file/yaml-source.js';
 import { filesOfEntry } from '../../../specs/file/find-spec-files.js';
 
+/** Accepts a list, a single value or nothing, and always returns a list. */
 const lenientList = z
   .unknown()
   .optional()
   .transform((value) => [value ?? []].flat());
-/** Reads only the keys that decide which files have tests, and never fails. */
+/** Reads only the keys of the cluster file that decide which files have tests, and never fails. */
 const outline = z
   .object({ specs: lenientList, routes: lenientList, consistency: lenientList })
   .catch({ specs: [], routes: [], consistency: [] });
 
 /**
- * Returns the absolute paths of the files that hold the specs of a cluster. It validates no spec and reads no secret, so a mistake there fails the
- * spec files and not Vitest's start. The cluster file is included if it has tests itself, or if there is no other file in which to show an error.
+ * Returns the absolute paths of the files that hold the specs (tests written in YAML) of a cluster. It validates no spec and reads no secret, so
+ * such a mistake fails a test file later and does not keep Vitest from starting. The cluster file is included if it has tests itself, or if there is
+ * no other file in which to show an error.
  */
 export async function testFilesOf(clusterFile: string): Promise<readonly string[]> {
-  // A read error is ignored here, because the runner reads the file again and reports it.
+  // A read error is ignored here, because the process that runs the specs reads the file again and reports the error.
   const text = await readConfigurationText(clusterFile).catch(() => '');
   const { specs: entries, routes, consistency } = outline.parse(readYaml(text).value);
+  // An entry of `specs` is a path, a path to exclude (with a leading `!`), or a spec that is written inline.
   const paths = entries.filter((entry) => typeof entry === 'string');
   const [exclusions, inclusions] = partition(paths, (path) => path.startsWith('!'));
   const filesOf = (entry: string): readonly string[] => filesOfEntry(entry, dirname(clusterFile));
   const excluded = new Set([clusterFile, ...exclusions.flatMap((entry) => filesOf(entry.slice(1)))]);
   const files = [...new Set(inclusions.flatMap(filesOf))].filter((file) => !excluded.has(file));
-  const hasOwnTests = paths.length < entries.length || routes.length > 0 || consistency.length > 0;
+  const hasInlineSpecs = paths.length < entries.length;
+  const hasOwnTests = hasInlineSpecs || routes.length > 0 || consistency.length > 0;
   return hasOwnTests || files.length === 0 ? [clusterFile, ...files] : files;
 }

@@ -11,8 +11,8 @@ export interface WorkerSocket {
 }
 
 /**
- * Serves the requests of Vitest's workers on a local socket that only this user can open. Vitest has no channel for plugins. Results cannot be passed
- * in a transform either, because Vitest 3 gives up on one after 60 s, which a run may exceed.
+ * Serves the requests of Vitest's workers on a local socket that only this user can open. Vitest has no channel between plugins and workers.
+ * Results cannot be embedded by Vite's `transform` hook either, because Vitest 3 gives up on that hook after 60 s, and a run may take longer.
  */
 export async function listenForWorkers(handleRequest: (request: WorkerRequest) => Promise<Reply>): Promise<WorkerSocket> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
@@ -20,7 +20,10 @@ export async function listenForWorkers(handleRequest: (request: WorkerRequest) =
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     const chunks: Buffer[] = [];
     socket.on('data', (chunk: Buffer) => chunks.push(chunk));
-    socket.on('end', async () => socket.end(JSON.stringify(await handleRequest(JSON.parse(Buffer.concat(chunks).toString())))));
+    socket.on('end', async () => {
+      const request: WorkerRequest = JSON.parse(Buffer.concat(chunks).toString());
+      socket.end(JSON.stringify(await handleRequest(request)));
+    });
     // A worker that Vitest has ended needs no reply.
     socket.on('error', () => socket.destroy());
   });
