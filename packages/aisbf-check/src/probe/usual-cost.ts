@@ -10,14 +10,23 @@ export interface UsualCost {
   readonly costs: readonly Cost[];
 }
 
-export function usualCostOfPlan({ cells, costs: bounds, worstCase }: Plan, ctx: CheckContext): UsualCost {
-  const count = costCounter();
-  const costs = cells.map(({ cell }, index) => count(usualCostOf(cell, ctx) ?? bounds.slice(index, index + 1)));
-  // The worst case includes the requests that detect the release. They belong to no test case, and every run sends them.
-  const detection = worstCase.requests - sumOfCosts(bounds).requests;
+/** Estimates the cost of a plan on a healthy cluster. The estimate never exceeds the plan's worst case. */
+export function usualCostOfPlan({ cells: plannedCases, costs: maxCosts, worstCase }: Plan, ctx: CheckContext): UsualCost {
+  // The counter charges a request that several test cases share only once.
+  const countCost = costCounter();
+  const costs = plannedCases.map(({ cell: testCase }, index) => {
+    // A test case without an estimate is charged its maximum cost.
+    const costParts = usualCostOf(testCase, ctx) ?? maxCosts.slice(index, index + 1);
+    return countCost(costParts);
+  });
+  // The worst case includes the requests that detect the AISBF release. They belong to no test case, and every run sends them.
+  const detectionRequests = worstCase.requests - sumOfCosts(maxCosts).requests;
   const { requests, completions } = sumOfCosts(costs);
   return {
-    total: { requests: Math.min(worstCase.requests, detection + requests), completions: Math.min(worstCase.completions, completions) },
+    total: {
+      requests: Math.min(worstCase.requests, detectionRequests + requests),
+      completions: Math.min(worstCase.completions, completions),
+    },
     costs,
   };
 }

@@ -1,13 +1,16 @@
 import { z } from 'zod';
 import { COMPARED_TOPICS, type ComparedClusters } from '../model/configuration-snapshot.js';
 
-const texts = z.array(z.string());
+// `gate --against` compares the configuration of a candidate cluster with that of a reference cluster. These schemas describe its input.
 
-const readings = z.partialRecord(
+const strings = z.array(z.string());
+
+/** The configuration items that were read for each topic, such as providers or rotations. `sources` says where they were read. */
+const itemsByTopic = z.partialRecord(
   z.enum(COMPARED_TOPICS),
   z.looseObject({
-    sources: texts,
-    items: z.array(z.looseObject({ name: z.string(), values: z.record(z.string(), z.string()), sources: texts })),
+    sources: strings,
+    items: z.array(z.looseObject({ name: z.string(), values: z.record(z.string(), z.string()), sources: strings })),
   }),
 );
 
@@ -15,14 +18,14 @@ const snapshot = z.looseObject({
   cluster: z.string(),
   environment: z.string(),
   at: z.string(),
-  nodes: texts,
+  nodes: strings,
   declares: z.array(z.enum(['global', 'mysql'])),
-  topics: readings,
-  names: readings,
+  topics: itemsByTopic,
+  names: itemsByTopic,
   database: z
     .looseObject({ schema: z.string(), host: z.string(), uuid: z.string().exactOptional(), startedAt: z.number().exactOptional() })
     .exactOptional(),
-  redis: z.looseObject({ prefixes: texts, server: z.looseObject({ runId: z.string(), db: z.string() }).exactOptional() }).exactOptional(),
+  redis: z.looseObject({ prefixes: strings, server: z.looseObject({ runId: z.string(), db: z.string() }).exactOptional() }).exactOptional(),
 });
 
 /** Validates the configuration snapshots of two clusters, which `gate --against` stores in the first line of a run record. */
@@ -31,5 +34,5 @@ export const comparedShape = z.looseObject({
   reference: snapshot,
   source: z.string(),
   sourceKind: z.enum(['cluster-file', 'record']),
-  notes: texts,
+  notes: strings,
 }) satisfies z.ZodType<ComparedClusters>;

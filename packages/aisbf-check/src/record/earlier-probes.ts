@@ -3,8 +3,8 @@ import type { Row, SqlResponse } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 
 /**
- * Migrates a probe whose title, statement or path has changed since a released version. These are part of the probe's key, so without a
- * migration the current checks would not find its result in an old record.
+ * Migrates a probe (a request that a check sends) whose title, SQL statement or path has changed since a released version. Results are
+ * looked up by the probe's key, `TITLE #HASH`, which depends on all three. Without a migration, checks would not find the old result.
  */
 export interface EarlierProbe {
   /** Returns the key of the equivalent current probe, or undefined if this migration does not apply. */
@@ -13,22 +13,28 @@ export interface EarlierProbe {
   readonly rows?: (rows: SqlResponse['rows']) => readonly Row[];
 }
 
-/** The query for a user's providers, rotations or autoselects used to include test rows that the convergence checks had left behind. */
-function excludeTestRows(column: string, table: string): EarlierProbe {
+/**
+ * Returns the migration of the query for a user's providers, rotations or autoselects. The old query included test rows that earlier runs
+ * had left behind, and the current one excludes them.
+ */
+function migrationExcludingTestRows(column: string, table: string): EarlierProbe {
   const sql = `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ?`;
   const currentSql = `${sql} AND c.${column} NOT LIKE 'aisbf-check-%'`;
+  // The hash also covers a number that distinguishes repeats of a statement. This query always has the default.
+  const repeatNumber = 0;
   return {
-    keyOf: (recorded) =>
-      recorded.kind === 'sql' && recorded.sql === sql
-        ? recorded.key.replace(/#[0-9a-f]+/, `#${digest([recorded.account, currentSql, recorded.params, 0])}`)
-        : undefined,
+    keyOf: (recorded) => {
+      if (recorded.kind !== 'sql' || recorded.sql !== sql) return undefined;
+      const currentHash = digest([recorded.account, currentSql, recorded.params, repeatNumber]);
+      return recorded.key.replace(/#[0-9a-f]+/, `#${currentHash}`);
+    },
     rows: (rows) => rows.filter(({ id }) => !String(id).startsWith('aisbf-check-')),
   };
 }
 
 /** Never remove an entry, because users have stored records that need it. */
 export const EARLIER_PROBES: readonly EarlierProbe[] = [
-  excludeTestRows('provider_id', 'user_providers'),
-  excludeTestRows('rotation_id', 'user_rotations'),
-  excludeTestRows('autoselect_id', 'user_autoselects'),
+  migrationExcludingTestRows('provider_id', 'user_providers'),
+  migrationExcludingTestRows('rotation_id', 'user_rotations'),
+  migrationExcludingTestRows('autoselect_id', 'user_autoselects'),
 ];

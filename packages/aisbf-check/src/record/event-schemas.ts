@@ -5,29 +5,34 @@ import { type ContractDecided, type Judged, type Planned, RECORD_VERSION, type R
 
 /*
  * These schemas validate the lines of a run record against the types in events.ts. They check only the fields that readers depend on, and
- * let other fields pass, so that later versions can add some.
+ * let other fields pass, so that later versions can add some. The field names are part of the stored format.
  */
 
 const cost = z.looseObject({ requests: z.number(), completions: z.number() });
-const keyed = z.looseObject({ key: z.string() });
-const requests = z.array(keyed);
+const objectWithKey = z.looseObject({ key: z.string() });
+const requests = z.array(objectWithKey);
+/** `key` identifies a probe, `effect` is its side effect, and `factors` lists the node, identity and route that it involves. */
 const commonProbeFields = { key: z.string(), effect: z.enum(['read', 'mutates', 'spends']), factors: z.looseObject({}) };
-const change = z.looseObject({ make: keyed, watchers: z.array(z.looseObject({ ask: keyed })) });
+/** `make` is the request that makes a change, and each watcher polls for the change with its `ask` request. */
+const change = z.looseObject({ make: objectWithKey, watchers: z.array(z.looseObject({ ask: objectWithKey })) });
 const request = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.enum(['http', 'sql', 'redis', 'tls']), ...commonProbeFields }),
+  // A bracket reads a store before and after some HTTP requests, the `stimuli`.
   z.looseObject({
     kind: z.literal('bracket'),
     ...commonProbeFields,
     setup: requests,
     before: requests,
     stimuli: requests,
-    after: z.array(z.looseObject({ read: keyed })),
+    after: z.array(z.looseObject({ read: objectWithKey })),
     teardown: requests,
   }),
+  // A convergence probe makes changes, and polls the nodes until they show them.
   z.looseObject({ kind: z.literal('convergence'), ...commonProbeFields, setup: requests, changes: z.array(change), teardown: requests }),
 ]);
 
-const shown = z.looseObject({ askedMs: z.number(), cameMs: z.number() });
+/** When the first poll that showed a change was sent (`askedMs`), and when its response arrived (`cameMs`). */
+const firstSighting = z.looseObject({ askedMs: z.number(), cameMs: z.number() });
 
 const response = z.discriminatedUnion('kind', [
   z.looseObject({
@@ -60,9 +65,10 @@ const response = z.discriminatedUnion('kind', [
     changes: z.array(
       z.looseObject({
         name: z.string(),
+        // `made` is the outcome of making the change. `watched` has the polls of each node, and `asked` is their number.
         made: z.looseObject({ kind: z.string() }),
         watched: z.array(
-          z.looseObject({ node: z.string().exactOptional(), asked: z.number(), lastMs: z.number(), shown: shown.exactOptional() }),
+          z.looseObject({ node: z.string().exactOptional(), asked: z.number(), lastMs: z.number(), shown: firstSighting.exactOptional() }),
         ),
       }),
     ),
@@ -70,12 +76,14 @@ const response = z.discriminatedUnion('kind', [
   }),
 ]);
 
+/** A probe got a response (`answered`), got none (`unanswered`), or was not sent (`withheld`). */
 const outcome = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('answered'), answer: response }),
   z.looseObject({ kind: z.literal('unanswered'), class: z.string(), message: z.string() }),
   z.looseObject({ kind: z.literal('withheld'), because: z.string(), detail: z.string() }),
 ]);
 
+/** An observation is a request (`question`) with its outcome and timing. */
 const observationShape = z.looseObject({
   question: request,
   outcome,
@@ -89,15 +97,18 @@ const observationShape = z.looseObject({
 const testCase = z.looseObject({ check: z.string() });
 const plannedShape = z.looseObject({
   type: z.literal('planned'),
+  // In all events, a "cell" is a test case.
   cells: z.array(testCase),
   notApplicable: z.array(z.looseObject({ check: z.string(), why: z.string() })),
   worstCase: cost,
+  // For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`).
   share: z.looseObject({ places: z.array(z.int().min(0)), of: z.int() }).exactOptional(),
   completionsForAll: z.number().exactOptional(),
 });
 
 const repeatedShape = z.looseObject({ type: z.literal('repeated'), nth: z.number(), cells: z.array(z.string()) });
 
+/** The stored result (`verdict`) of one test case. */
 const judgedShape = z.looseObject({
   type: z.literal('judged'),
   cell: z.string(),
@@ -118,6 +129,7 @@ const decidedShape = z.looseObject({
   why: z.string(),
 });
 
+/** The machine that sent the probes. `starved` lists the periods in which this tool got no processor time, as start and end. */
 const observer = z.looseObject({ starved: z.array(z.tuple([z.number(), z.number()])) });
 const endedShape = z.looseObject({
   type: z.literal('run-ended'),
@@ -125,6 +137,7 @@ const endedShape = z.looseObject({
   durationMs: z.number(),
   spent: cost,
   observer: observer.exactOptional(),
+  // The findings that were certain when the run stopped early.
   certain: z.array(z.string()).exactOptional(),
 });
 
@@ -139,6 +152,7 @@ export const startedShape = z.looseObject({
   checks: z.array(z.looseObject({ id: z.string(), version: z.number() })),
   selection: z.record(z.string(), z.array(z.string())).exactOptional(),
   shard: z.looseObject({ index: z.int().min(1), of: z.int().min(1), run: z.string() }).exactOptional(),
+  // The location from which the probes were sent.
   vantage: z.string().exactOptional(),
   replayOf: z.string().exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),

@@ -6,13 +6,19 @@ import type { ObserverHealth } from '../model/observer-health.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
+/*
+ * The events of a run record, which is a file with one JSON event per line. The field names are part of the stored format: a `cell` is a
+ * test case, a `verdict` is its result, and to "judge" a test case is to compute that result from the recorded responses.
+ */
+
 /** The version of the record format. */
 export const RECORD_VERSION = 1;
 
-/** The first event of a run record, which is a file with one JSON event per line. */
+/** The first event of a run record. */
 export interface RunStarted {
   readonly type: 'run-started';
   readonly record: typeof RECORD_VERSION;
+  /** The version of aisbf-check that wrote the record. */
   readonly tool: string;
   readonly at: string;
   readonly seed: string;
@@ -26,7 +32,7 @@ export interface RunStarted {
   readonly vantage?: string;
   /** The name of the record whose failed test cases this run repeats. */
   readonly replayOf?: string;
-  /** The ids under `require` that no check has. In a filtered run, `checks` alone would not distinguish them from skipped checks. */
+  /** Check ids that the cluster file lists under `require`, but that do not exist. They are stored to tell them from filtered-out checks. */
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
@@ -36,6 +42,7 @@ export interface RunStarted {
 export interface Shard {
   /** The number of this shard, from 1 to `of`. */
   readonly index: number;
+  /** The total number of shards. */
   readonly of: number;
   /** The seed of the whole run. Each shard derives its own from it, so that the prompts and test rows of shards do not collide. */
   readonly run: string;
@@ -46,6 +53,7 @@ export interface ContractDecided {
   readonly type: 'contract-decided';
   readonly contract: string;
   readonly release: string;
+  /** The ids of the known deviations of this AISBF release from the contract. */
   readonly quirks: readonly string[];
   readonly why: string;
 }
@@ -73,13 +81,14 @@ export interface Repeated {
   readonly cells: readonly CaseId[];
 }
 
-/** A stored result in an exported record, for a test case that cannot be judged from the reduced responses of the export. */
+/** The stored result of a test case. An exported record has shortened responses, so it stores the results that they no longer show. */
 export interface Judged {
   readonly type: 'judged';
   readonly cell: CaseId;
   readonly verdict: TestResult;
 }
 
+/** One request that a probe sent, with its outcome. */
 export interface Observed {
   readonly type: 'observed';
   readonly observation: Observation;
@@ -100,6 +109,7 @@ export interface RunEnded {
   readonly spent: Spent;
   /** The health of the machine that sent the probes. Records of earlier versions lack it. */
   readonly observer?: ObserverHealth;
+  /** Why the run stopped early, if it did. */
   readonly interrupted?: string;
   /** If the run stopped at its first finding: the fingerprints of the findings that were certain by then. */
   readonly certain?: readonly string[];
@@ -116,16 +126,16 @@ export interface RunRecord {
   readonly decided?: ContractDecided;
   readonly planned?: Planned;
   readonly observations: readonly Observation[];
-  /** It is absent if nothing was repeated. */
+  /** Absent if no test case was repeated. */
   readonly repeated?: readonly Repeated[];
   /** Only exported records have stored results. All other test cases are judged from the responses. */
   readonly judged?: readonly Judged[];
   readonly ended?: RunEnded;
-  /** It is set if the record was merged from several runs. */
+  /** Present if the record was merged from several runs. */
   readonly merged?: MergedFrom;
 }
 
-/** The parts of a merged record. Each part is judged by its own responses. */
+/** The runs that a record was merged from: the shards of one run, or runs from several locations (`vantage`). Each is judged separately. */
 export interface MergedFrom {
   readonly by: 'shard' | 'vantage';
   readonly parts: readonly RunRecord[];

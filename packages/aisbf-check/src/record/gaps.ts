@@ -1,6 +1,8 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { RunRecord, RunStarted } from './events.js';
 
+// A run may be split into shards, whose records are merged afterwards. This file finds out what a record does not cover.
+
 /** Whether a run has only some of the test cases, because it was filtered or is a shard. */
 export const isNarrowed = ({ selection, shard }: RunStarted): boolean => selection !== undefined || shard !== undefined;
 
@@ -10,6 +12,7 @@ export interface Gap {
   readonly vantage?: string;
   /** The numbers of the missing shards, from 1 to `of`. */
   readonly missing: readonly number[];
+  /** The total number of shards. */
   readonly of: number;
   /** The number of test cases in the missing shards. */
   readonly testCases: number;
@@ -18,13 +21,17 @@ export interface Gap {
 /** Returns the shards that a merged record lacks. The list is empty if the record is complete or was not merged. */
 export function gapsIn({ merged, started: { vantage } }: RunRecord): readonly Gap[] {
   if (merged === undefined) return [];
+  // Runs from several locations (vantage points) may each be merged from shards.
   if (merged.by === 'vantage') return merged.parts.flatMap(gapsIn);
-  const planned = merged.parts.filter((part) => part.planned !== undefined);
+  // A shard that ended before it planned its test cases counts as missing.
+  const plannedShards = merged.parts.filter((part) => part.planned !== undefined);
   const shardCount = merged.parts[0]?.started.shard?.of ?? 0;
-  const present = new Set(planned.map(({ started }) => started.shard?.index));
+  const present = new Set(plannedShards.map(({ started }) => started.shard?.index));
   const missing = Array.from({ length: shardCount }, (_, index) => index + 1).filter((index) => !present.has(index));
   if (missing.length === 0) return [];
-  const totalTestCases = planned[0]?.planned?.share?.of ?? 0;
-  const testCases = totalTestCases - planned.reduce((sum, part) => sum + (part.planned?.cells.length ?? 0), 0);
+  // Each shard's plan stores the number of test cases of the whole run (`share.of`), and lists its own test cases (`cells`).
+  const totalTestCases = plannedShards[0]?.planned?.share?.of ?? 0;
+  const presentTestCases = plannedShards.reduce((sum, shard) => sum + (shard.planned?.cells.length ?? 0), 0);
+  const testCases = totalTestCases - presentTestCases;
   return [{ missing, of: shardCount, testCases, ...omitUndefined({ vantage }) }];
 }

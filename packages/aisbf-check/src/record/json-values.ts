@@ -1,5 +1,7 @@
 import { checkHeap, checkValueLength } from './record-limits.js';
 
+// Parses the lines of a run record as JSON. Users may have indented the record, or pasted it with comments and Markdown fences.
+
 /** Starts a comment line. An exported record begins with such lines. */
 export const REMARK = '#';
 
@@ -15,7 +17,7 @@ interface Punctuation {
 }
 
 /** Counts the brackets and commas outside of strings. */
-function punctuationOf(text: string): Punctuation {
+function countPunctuation(text: string): Punctuation {
   const counts = { opened: 0, closed: 0, commas: 0 };
   let isInString = false;
   for (let index = 0; index < text.length; index += 1) {
@@ -30,14 +32,14 @@ function punctuationOf(text: string): Punctuation {
   return counts;
 }
 
-/** A shorter text takes a few megabytes at most when it is parsed. */
+/** Parsing a shorter text takes a few megabytes at most, so the free heap is not checked for it. */
 const MIN_LENGTH_FOR_HEAP_CHECK = 250_000;
 const BYTES_PER_OBJECT = 96;
 const BYTES_PER_ENTRY = 32;
 
 /** Estimates the heap that `JSON.parse` needs for a text. For example, `[{},{}]` takes 20 times its length. */
 function bytesToParse(text: string): number {
-  const { opened, commas } = punctuationOf(text);
+  const { opened, commas } = countPunctuation(text);
   return text.length + opened * BYTES_PER_OBJECT + commas * BYTES_PER_ENTRY;
 }
 
@@ -62,9 +64,9 @@ export async function* jsonValues(batches: AsyncIterable<readonly string[]>): As
   let startLine = 0;
   let depth = 0;
   for await (const lines of batches) {
-    for (const written of lines) {
+    for (const rawLine of lines) {
       lineNumber += 1;
-      const line = written.trim();
+      const line = rawLine.trim();
       if (line === '' || SKIPPED_LINE_PREFIXES.some((mark) => line.startsWith(mark))) continue;
       if (pendingLines.length === 0) {
         const singleLine = parseValue(line, lineNumber);
@@ -72,22 +74,26 @@ export async function* jsonValues(batches: AsyncIterable<readonly string[]>): As
           yield singleLine;
           continue;
         }
-        [startLine, depth] = [lineNumber, 0];
+        startLine = lineNumber;
+        depth = 0;
       }
       pendingLines.push(line);
       pendingLength += line.length + 1;
-      // No JSON string spans lines.
-      const { opened, closed } = punctuationOf(line);
+      // A JSON string cannot span lines, so brackets can be counted line by line.
+      const { opened, closed } = countPunctuation(line);
       depth += opened - closed;
-      // A crash may also leave zeros at the end: such a line is an error only if another follows.
-      const isJson = /^[{[]/.test(pendingLines[0] ?? '');
-      if (isJson ? depth > 0 : pendingLines.length === 1) continue;
+      const firstLine = pendingLines[0] ?? '';
+      const startsLikeJson = /^[{[]/.test(firstLine);
+      // A line that is not JSON is reported only once another line follows it, because a crash may leave zero bytes at the end of the file.
+      const needsMoreLines = startsLikeJson ? depth > 0 : pendingLines.length === 1;
+      if (needsMoreLines) continue;
       checkValueLength(pendingLength);
-      yield parseValue(isJson ? pendingLines.join('\n') : (pendingLines[0] ?? ''), startLine);
-      [pendingLines, pendingLength] = [[], 0];
+      yield parseValue(startsLikeJson ? pendingLines.join('\n') : firstLine, startLine);
+      pendingLines = [];
+      pendingLength = 0;
     }
     checkValueLength(pendingLength);
-    // The list of lines is copied whenever it grows.
+    // An array is copied when it grows, so the heap needs room for a second copy of `pendingLines`.
     checkHeap(pendingLines.length * BYTES_PER_ENTRY);
   }
   if (pendingLines.length > 1) yield parseValue(pendingLines.join('\n'), startLine);

@@ -5,22 +5,28 @@ import { assertSameCluster, assertShardsOfOneRun, assertVantagesNamed } from './
 import { mergedEnd } from './merged-end.js';
 import { mergedPlan } from './merged-plan.js';
 
+/*
+ * Merges run records. A "part" of a merged record is either a shard, which ran some of the test cases, or a run from one location (a
+ * "vantage" point).
+ */
+
 /** Returns the single runs of a merged record, or else the record itself. */
 export const runsIn = (record: RunRecord): readonly RunRecord[] => record.merged?.parts.flatMap(runsIn) ?? [record];
 
+/** Combines the events of the parts into one record. `started` is its first event, which gets the start time of the earliest part. */
 function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: RunStarted): RunRecord {
   const earliest = [...parts].sort((a, b) => Date.parse(a.started.at) - Date.parse(b.started.at))[0];
-  const decided = parts.find((part) => part.decided !== undefined)?.decided;
+  const contractDecision = parts.find((part) => part.decided !== undefined)?.decided;
   const planned = mergedPlan(parts);
   const ended = mergedEnd(parts);
-  const judged = parts.flatMap((part) => part.judged ?? []);
+  const storedResults = parts.flatMap((part) => part.judged ?? []);
   const compared = parts.find((part) => part.started.compared !== undefined)?.started.compared;
   return {
     started: { ...started, at: earliest?.started.at ?? started.at, ...omitUndefined({ compared }) },
     observations: parts.flatMap(({ observations }) => observations),
     merged: { by, parts },
-    ...omitUndefined({ decided, planned }),
-    ...(judged.length === 0 ? {} : { judged }),
+    ...omitUndefined({ decided: contractDecision, planned }),
+    ...(storedResults.length === 0 ? {} : { judged: storedResults }),
     ...omitUndefined({ ended }),
   };
 }
@@ -33,7 +39,9 @@ function mergeShards(shards: readonly RunRecord[]): RunRecord {
   assertShardsOfOneRun(shards);
   const ordered = shards.toSorted((a, b) => (a.started.shard?.index ?? 0) - (b.started.shard?.index ?? 0));
   const { started } = first;
-  return merge('shard', ordered, { ...omit(started, ['shard']), seed: started.shard?.run ?? started.seed });
+  // Each shard has a seed of its own. The merged record gets the seed of the whole run.
+  const seedOfRun = started.shard?.run ?? started.seed;
+  return merge('shard', ordered, { ...omit(started, ['shard']), seed: seedOfRun });
 }
 
 /**
@@ -44,6 +52,7 @@ function mergeShards(shards: readonly RunRecord[]): RunRecord {
  */
 export function mergeRecords(records: readonly RunRecord[]): RunRecord {
   const runs = records.flatMap(runsIn);
+  // The prefix keeps a name such as `2` from being reordered as an integer key.
   const byVantage = Object.values(groupBy(runs, ({ started }) => `from ${started.vantage ?? ''}`));
   if (byVantage.length === 1) return mergeShards(runs);
   assertVantagesNamed(runs);

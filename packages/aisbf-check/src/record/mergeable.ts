@@ -2,21 +2,31 @@ import { omit } from 'es-toolkit';
 import type { RunRecord } from './events.js';
 import { RecordError } from './record-error.js';
 
+/*
+ * Checks that run records can be merged. They must be the shards of one run, or runs against the same cluster from different locations
+ * ("vantage points").
+ */
+
 const cannotMerge = (why: string, advice: string): RecordError => new RecordError(`Failed to merge the records: ${why}. Please ${advice}.`);
 
 /** Names a record in messages: by its path, else by its shard and vantage point, else by its start time. */
 export function describeRecord({ path, started: { shard, vantage, at } }: RunRecord): string {
-  const labels = [...(shard === undefined ? [] : [`shard ${shard.index} of ${shard.of}`]), ...(vantage === undefined ? [] : [vantage])];
-  return path ?? (labels.length === 0 ? `the run of ${at}` : labels.join(' from '));
+  if (path !== undefined) return path;
+  const labels: string[] = [];
+  if (shard !== undefined) labels.push(`shard ${shard.index} of ${shard.of}`);
+  if (vantage !== undefined) labels.push(vantage);
+  return labels.length === 0 ? `the run of ${at}` : labels.join(' from ');
 }
 
 /** Describes a difference that shows that two records are not shards of the same run. Returns undefined if there is none. */
 function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b, planned: plannedB }: RunRecord): string | undefined {
   if (a.tool !== b.tool) return `aisbf-check ${a.tool} made one and ${b.tool} the other`;
+  // `shard.run` is the seed of the whole run, and `shard.of` is the number of its shards.
   if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they come from different runs';
   if (a.shard?.of !== b.shard?.of) return `one run has ${a.shard?.of} shards and the other ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
   if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different test cases';
+  // `share.of` is the number of test cases of the whole run. It depends on the contract, the behaviour expected of the detected release.
   const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
     return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;
@@ -30,7 +40,7 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
 /** @throws {RecordError} unless the records are different shards of one run */
 export function assertShardsOfOneRun(records: readonly RunRecord[]): void {
   const [first, ...others] = records;
-  const seen = new Map<number, RunRecord>();
+  const recordsByShardIndex = new Map<number, RunRecord>();
   for (const record of records) {
     const { shard } = record.started;
     if (shard === undefined)
@@ -38,17 +48,18 @@ export function assertShardsOfOneRun(records: readonly RunRecord[]): void {
         `${describeRecord(record)} is not a shard`,
         'name the shards of one run (--shard 1/3, 2/3, 3/3), or runs from different locations (--vantage NAME)',
       );
-    const duplicate = seen.get(shard.index);
+    const duplicate = recordsByShardIndex.get(shard.index);
     if (duplicate !== undefined)
       throw cannotMerge(
         `${describeRecord(duplicate)} and ${describeRecord(record)} are both shard ${shard.index} of ${shard.of}`,
         'name each shard once',
       );
-    seen.set(shard.index, record);
+    recordsByShardIndex.set(shard.index, record);
   }
+  if (first === undefined) return;
   for (const other of others) {
-    const difference = first === undefined ? undefined : differenceOf(first, other);
-    if (first !== undefined && difference !== undefined)
+    const difference = differenceOf(first, other);
+    if (difference !== undefined)
       throw cannotMerge(
         `${describeRecord(first)} and ${describeRecord(other)} do not belong together: ${difference}`,
         'run all shards with the same version, cluster file, options and --seed',
@@ -68,13 +79,14 @@ export function assertSameCluster(records: readonly RunRecord[]): void {
   const clusterIdentity = ({ started: { cluster } }: RunRecord): string =>
     JSON.stringify([cluster.name, cluster.environment, cluster.nodes.map(({ id }) => id)]);
   const [first, ...others] = records;
+  if (first === undefined) return;
   for (const other of others) {
-    if (first !== undefined && clusterIdentity(first) !== clusterIdentity(other))
+    if (clusterIdentity(first) !== clusterIdentity(other))
       throw cannotMerge(
         `${describeRecord(first)} and ${describeRecord(other)} come from different clusters`,
         'give cluster, environment and nodes the same names in the cluster files of all vantage points',
       );
-    if (first !== undefined && first.started.tool !== other.started.tool)
+    if (first.started.tool !== other.started.tool)
       throw cannotMerge(
         `aisbf-check ${first.started.tool} made ${describeRecord(first)} and ${other.started.tool} made ${describeRecord(other)}`,
         'use one version at all vantage points',

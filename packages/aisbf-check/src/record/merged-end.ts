@@ -1,6 +1,8 @@
 import type { RunEnded, RunRecord, Spent } from './events.js';
 import { describeRecord } from './mergeable.js';
 
+// Builds the last event of a record that was merged from several runs, its "parts".
+
 /** If one part started longer than this after another had ended, the cluster may have changed in between. */
 const MAX_GAP_MS = 10 * 60_000;
 
@@ -14,11 +16,13 @@ export function sumSpent(runs: readonly Spent[]): Spent {
   return { requests: 0, completions: 0, ...Object.fromEntries(sums) };
 }
 
+/** Returns a warning if the last part started more than `MAX_GAP_MS` after the first part ended. */
 function timeProblems(parts: readonly RunRecord[]): readonly string[] {
   const latest = parts.reduce((latestSoFar, part) =>
     Date.parse(part.started.at) > Date.parse(latestSoFar.started.at) ? part : latestSoFar,
   );
-  const gapMs = Date.parse(latest.started.at) - Math.min(...parts.map(({ ended }) => Date.parse(ended?.at ?? latest.started.at)));
+  const endTimesMs = parts.map(({ ended }) => Date.parse(ended?.at ?? latest.started.at));
+  const gapMs = Date.parse(latest.started.at) - Math.min(...endTimesMs);
   return gapMs <= MAX_GAP_MS
     ? []
     : [
@@ -26,18 +30,21 @@ function timeProblems(parts: readonly RunRecord[]): readonly string[] {
       ];
 }
 
+/** Returns a warning if the parts used different contracts. A contract is the behaviour that is expected of an AISBF release. */
 function contractProblems(parts: readonly RunRecord[]): readonly string[] {
-  const decided = new Set(
-    parts.flatMap((part) => (part.decided === undefined ? [] : [`${part.decided.contract} ${part.decided.release}`])),
-  );
-  return decided.size < 2
+  const decisions = parts.map(({ decided }) => decided).filter((decision) => decision !== undefined);
+  const contracts = new Set(decisions.map(({ contract, release }) => `${contract} ${release}`));
+  return contracts.size < 2
     ? []
-    : [`The parts were judged by different contracts: ${[...decided].join(', ')}. Please name one in the cluster file.`];
+    : [`The parts were judged by different contracts: ${[...contracts].join(', ')}. Please name one in the cluster file.`];
 }
 
-/** Builds the `run-ended` event of a merged record, or returns undefined if a part was killed. The health of each machine stays in its part. */
+/**
+ * Builds the `run-ended` event of a merged record, or returns undefined if a part was killed. Measurements of the machines that sent the
+ * probes are not merged: each part keeps its own.
+ */
 export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
-  const ends = parts.flatMap(({ ended }) => ended ?? []);
+  const ends = parts.map(({ ended }) => ended).filter((end) => end !== undefined);
   if (ends.length < parts.length || ends.length === 0) return undefined;
   const endMs = Math.max(...ends.map((end) => Date.parse(end.at)));
   const interrupted = parts.flatMap((part) =>

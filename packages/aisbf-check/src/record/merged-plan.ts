@@ -1,9 +1,12 @@
 import { pick } from 'es-toolkit';
 import type { Planned, RunRecord } from './events.js';
 
-/** Merges the plans of a record's parts, in the order of the whole run. Returns undefined if no part got as far as planning. */
+/**
+ * Merges the plans of the runs (`parts`) that a record is merged from. A plan lists test cases, in its field `cells`. Returns undefined if
+ * no part got as far as planning.
+ */
 export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
-  const plans = parts.flatMap(({ planned }) => planned ?? []);
+  const plans = parts.map(({ planned }) => planned).filter((plan) => plan !== undefined);
   const [first] = plans;
   if (first === undefined) return undefined;
   const sum = (countIn: (planned: Planned) => number): number => plans.reduce((total, planned) => total + countIn(planned), 0);

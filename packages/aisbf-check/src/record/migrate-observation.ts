@@ -3,6 +3,11 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../model/
 import { bracketKey, convergenceKey } from '../model/series-key.js';
 import { EARLIER_PROBES, type EarlierProbe } from './earlier-probes.js';
 
+/*
+ * An observation is a recorded probe (its `question`) with its outcome. Checks look it up by the probe's key, `TITLE #HASH`. If a probe
+ * has changed since the record was written, its old key must be replaced with the current one.
+ */
+
 type Migrations = readonly EarlierProbe[];
 
 /** Returns the readable part of a probe's key, without the hash at its end. */
@@ -16,9 +21,9 @@ function migrateKey<Q extends ProbeRequest>(recorded: Q, migrations: Migrations)
   return recorded;
 }
 
-/** A bracket is a probe that reads a store before and after some HTTP requests. */
+/** A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, the `stimuli`. */
 function migrateBracket(recorded: BracketRequest, migrations: Migrations): BracketRequest {
-  const parts = {
+  const steps = {
     setup: recorded.setup.map((step) => migrateKey(step, migrations)),
     before: recorded.before.map((step) => migrateKey(step, migrations)),
     stimuli: recorded.stimuli.map((step) => migrateKey(step, migrations)),
@@ -26,12 +31,14 @@ function migrateBracket(recorded: BracketRequest, migrations: Migrations): Brack
     teardown: recorded.teardown.map((step) => migrateKey(step, migrations)),
   };
   const title = titleOf(recorded.key);
-  return recorded.key === bracketKey(title, recorded) ? { ...recorded, ...parts, key: bracketKey(title, parts) } : recorded;
+  // A key that was not computed from the steps does not change with them.
+  const isKeyFromSteps = recorded.key === bracketKey(title, recorded);
+  return isKeyFromSteps ? { ...recorded, ...steps, key: bracketKey(title, steps) } : recorded;
 }
 
-/** A convergence is a probe that makes changes and polls the nodes until they show them. */
+/** A convergence is a probe that makes changes (`make`), and polls the nodes (`ask`) until they show them. */
 function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations): ConvergenceRequest {
-  const parts = {
+  const steps = {
     setup: recorded.setup.map((step) => migrateKey(step, migrations)),
     changes: recorded.changes.map((change) => ({
       ...change,
@@ -41,7 +48,8 @@ function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations
     teardown: recorded.teardown.map((step) => migrateKey(step, migrations)),
   };
   const title = titleOf(recorded.key);
-  return recorded.key === convergenceKey(title, recorded) ? { ...recorded, ...parts, key: convergenceKey(title, parts) } : recorded;
+  const isKeyFromSteps = recorded.key === convergenceKey(title, recorded);
+  return isKeyFromSteps ? { ...recorded, ...steps, key: convergenceKey(title, steps) } : recorded;
 }
 
 /** The key of a probe with several steps is computed from the keys of its steps, so it changes when one of them is migrated. */
@@ -52,9 +60,10 @@ function migrateProbe(recorded: ProbeRequest, migrations: Migrations): ProbeRequ
 }
 
 function migrateOutcome(recorded: ProbeRequest, outcome: Outcome, migrations: Migrations): Outcome {
-  const rows = migrations.find(({ keyOf }) => keyOf(recorded) !== undefined)?.rows;
-  if (rows === undefined || outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return outcome;
-  return { ...outcome, answer: { ...outcome.answer, rows: rows(outcome.answer.rows) } };
+  const migrateRows = migrations.find(({ keyOf }) => keyOf(recorded) !== undefined)?.rows;
+  if (migrateRows === undefined) return outcome;
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return outcome;
+  return { ...outcome, answer: { ...outcome.answer, rows: migrateRows(outcome.answer.rows) } };
 }
 
 /** Migrates an observation from the record of an earlier version, so that it has the key under which the current checks look for it. */

@@ -22,6 +22,8 @@ import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
 
+// Reads a run record: a file of JSON events that holds the requests of a run and their responses.
+
 /** The events of one run, collected while a file is read. */
 interface CollectedRun {
   readonly started: RunStarted;
@@ -30,14 +32,18 @@ interface CollectedRun {
   ended?: RunEnded;
   readonly observations: Observation[];
   repeated?: Repeated[];
+  /** Test case results that an exported record stores. */
   judged?: Judged[];
 }
 
-const redactorOf = oncePer((started: RunStarted) => new Redactor([], started));
+/** A record holds only the names of the cluster's secrets, so secrets in its responses can be recognised only by their form. */
+const NO_KNOWN_SECRETS = [] as const;
+/** Returns the redactor of a run. It is created once for each run. */
+const redactorOf = oncePer((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
 
 /**
- * Reads a run record, which may be merged or exported. It ignores a truncated last line, which a killed run leaves. The secrets of the
- * cluster have no values, and secrets that earlier versions recorded from responses are redacted.
+ * Reads a run record, which may be merged or exported. It ignores a truncated last line, which a killed run leaves. The cluster's secrets
+ * are restored with their names only. Earlier versions recorded secrets that nodes returned, and those are redacted now.
  *
  * @throws {RecordError} if the file is unreadable, too large, not a record, or of another format version
  */
@@ -62,7 +68,8 @@ async function readRuns(path: string): Promise<readonly CollectedRun[]> {
 }
 
 /**
- * Reads only the first event of a record, which is fast enough for a folder with a year of them. For a merged record it is that of the first part.
+ * Reads only the first event of a record, which is fast enough for a folder with a year of records. For a merged record, this is the
+ * start of its first run.
  *
  * @returns undefined if the file is unreadable or not a record
  */
@@ -84,7 +91,7 @@ export function recordOf(events: Iterable<unknown>): RunRecord {
   return others.length === 0 ? first : mergeRecords(runs);
 }
 
-/** `jq -s` and PowerShell put all events into one array. */
+/** Returns the events in a JSON value. That is usually one event, but `jq -s` and PowerShell put all events into one array. */
 function eventsIn(json: JsonValue): readonly unknown[] {
   if ('error' in json) throw json.error;
   return Array.isArray(json.value) ? json.value : [json.value];
@@ -100,7 +107,7 @@ function addJsonValue(runs: CollectedRun[], json: JsonValue, path: string): void
 
 const isStart = (json: unknown): boolean => typeof json === 'object' && json !== null && 'type' in json && json.type === 'run-started';
 
-/** A merged record holds one run after the other. */
+/** Adds an event to the current run, or starts the next run. A merged record holds one run after the other. */
 function addEvent(runs: CollectedRun[], json: unknown): void {
   const run = runs.at(-1);
   if (run === undefined || isStart(json)) runs.push({ started: parseRunStarted(json), observations: [] });

@@ -1,17 +1,19 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
+// Limits on the size of a run record, so that reading a huge file ends with an explanation instead of an out-of-memory crash.
+
 const MB = 1_000_000;
 const MIB = 2 ** 20;
 
-/** A merged record of 1,000 nodes has 249 MB in 200,000 lines, or in 12 million lines if it is indented. */
+/** The limits leave room for a merged record of 1,000 nodes, which has 249 MB in 200,000 lines, or 12 million lines if it is indented. */
 const MAX_BYTES = 1_000 * MB;
 const MAX_LINES = 50_000_000;
 /** V8 has no string longer than 536 million characters. */
 const MAX_VALUE_LENGTH = 500 * MB;
 
-/** The heap that judging takes for each observation, beyond the observation itself (measured with `npm run bench -- scale`). */
-const JUDGING_BYTES_PER_OBSERVATION = 5_500;
+/** The extra heap that evaluating a run takes for each recorded request (measured with `npm run bench -- scale`). */
+const EVALUATION_BYTES_PER_OBSERVATION = 5_500;
 
 /** A record is too large to be read. The message says why, and what to do. */
 export class RecordTooLarge extends Error {
@@ -37,31 +39,37 @@ export function checkValueLength(length: number): void {
   checkHeap(2 * length);
 }
 
-/** Checks that runs which have been read can also be judged. */
+/** Checks that enough heap is left to evaluate the runs that were just read. */
 export function checkHeapToJudge(runs: readonly { readonly observations: readonly unknown[] }[]): void {
-  checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * JUDGING_BYTES_PER_OBSERVATION);
+  checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * EVALUATION_BYTES_PER_OBSERVATION);
 }
 
 /** V8's reported limit includes the young generation, which cannot hold a record. So `--max-old-space-size` is used if it is set. */
 function heapLimit(): number {
   const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
-  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
-  return Math.min(given === undefined ? Number.POSITIVE_INFINITY : Number(given) * MIB, getHeapStatistics().heap_size_limit);
+  const matches = [...options.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)];
+  // If the option is given several times, the last value applies.
+  const configuredMib = matches.at(-1)?.[1];
+  const configuredBytes = configuredMib === undefined ? Number.POSITIVE_INFINITY : Number(configuredMib) * MIB;
+  return Math.min(configuredBytes, getHeapStatistics().heap_size_limit);
 }
 
 const HEAP_LIMIT = heapLimit();
-/** The gap between these two shares of the heap keeps a record near the limit from causing one collection after the other. */
+/**
+ * When more than 90% of the heap is needed, garbage is collected. If more than 80% is still needed then, the record is refused. The gap
+ * keeps a record near the limit from causing one collection after the other.
+ */
 const COLLECT_ABOVE = 0.9;
 const REFUSE_ABOVE = 0.8;
 
 /** Refuses to go on if `moreBytes` would not fit into the heap. V8 would abort the process instead, and nothing can catch that. */
 export function checkHeap(moreBytes: number): void {
-  const share = (): number => (getHeapStatistics().used_heap_size + moreBytes) / HEAP_LIMIT;
-  if (share() <= COLLECT_ABOVE) return;
-  // The used size includes garbage, such as records that were read before.
+  const neededShareOfHeap = (): number => (getHeapStatistics().used_heap_size + moreBytes) / HEAP_LIMIT;
+  if (neededShareOfHeap() <= COLLECT_ABOVE) return;
+  // The used size includes garbage, such as records that were read before. So force a garbage collection, and measure again.
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
-  if (share() <= REFUSE_ABOVE) return;
+  if (neededShareOfHeap() <= REFUSE_ABOVE) return;
   const limit = Math.round(HEAP_LIMIT / MIB);
   throw new RecordTooLarge(
     `it is too large for the memory limit of ${limit} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limit)}`,

@@ -5,6 +5,8 @@ import { encodingOf } from '../cluster-file/decode-text.js';
 import { messageOf, RecordError } from './record-error.js';
 import { checkBytes, checkLines, checkValueLength, RecordTooLarge } from './record-limits.js';
 
+// Reads a run record as lines of text: it unpacks, decodes and splits the file, and enforces the size limits.
+
 const GZIP_SIGNATURE = '1f8b';
 /** The first bytes of archive formats that must be unpacked by hand. GitHub delivers artifacts as ZIP. */
 const ARCHIVE_SIGNATURES = { ZIP: '504b0304', Zstandard: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', '7z': '377abcaf' };
@@ -26,17 +28,17 @@ async function* bytesOf(path: string): AsyncIterable<Buffer> {
       yield first.value;
       yield* chunks;
     })();
-    const start = first.value.toString('hex', 0, 4);
-    const [archive] = Object.entries(ARCHIVE_SIGNATURES).find(([, signature]) => start.startsWith(signature)) ?? [];
+    const firstBytesHex = first.value.toString('hex', 0, 4);
+    const [archive] = Object.entries(ARCHIVE_SIGNATURES).find(([, signature]) => firstBytesHex.startsWith(signature)) ?? [];
     if (archive !== undefined) throw unreadable(path, `it is packed with ${archive}`, 'unpack it first');
-    if (!start.startsWith(GZIP_SIGNATURE) && !path.endsWith('.br')) return yield* allChunks;
+    const isGzip = firstBytesHex.startsWith(GZIP_SIGNATURE);
+    // Brotli has no signature, so it is recognised by the file's name.
+    const isBrotli = path.endsWith('.br');
+    if (!isGzip && !isBrotli) return yield* allChunks;
     const { createBrotliDecompress, createGunzip } = await import('node:zlib');
-    // An error destroys the last stream, and so is thrown here.
-    yield* pipeline(
-      allChunks,
-      start.startsWith(GZIP_SIGNATURE) ? createGunzip(UNPACK_OPTIONS) : createBrotliDecompress(UNPACK_OPTIONS),
-      () => undefined,
-    );
+    const decompressor = isGzip ? createGunzip(UNPACK_OPTIONS) : createBrotliDecompress(UNPACK_OPTIONS);
+    // The callback can ignore errors: `pipeline` destroys the decompressor with the error, and iterating over it then throws.
+    yield* pipeline(allChunks, decompressor, () => undefined);
   } finally {
     file.destroy();
   }
@@ -54,8 +56,8 @@ function countLineFeeds(bytes: Buffer): number {
 }
 
 /**
- * Refuses a file that is too large before any of it is parsed, which is many times slower than unpacking it. A pipe can be read only once, so it is
- * counted while it is parsed.
+ * Refuses a file that is too large before parsing begins, because counting bytes and lines is many times faster than parsing. A pipe is
+ * skipped here, because it can be read only once. Its size is checked while it is parsed.
  * @throws {RecordTooLarge}
  */
 export async function checkFileSize(path: string): Promise<void> {
@@ -99,27 +101,30 @@ async function* textOf(path: string): AsyncIterable<string> {
 /** Reads the lines of a run record in batches, whatever its compression, encoding and line breaks. @throws {RecordError | RecordTooLarge} */
 export const linesOf = (path: string): AsyncIterable<readonly string[]> => splitLines(textOf(path));
 
+/** Splits chunks of text into batches of complete lines. A line may end with LF, CRLF or CR. */
 export async function* splitLines(chunks: AsyncIterable<string>): AsyncIterable<readonly string[]> {
   // The pieces of the unfinished line are joined only once, because a line may span many chunks.
   let pendingPieces: string[] = [];
   let pendingLength = 0;
   let lineCount = 0;
-  let isAfterReturn = false;
+  let previousChunkEndedWithCr = false;
   for await (const chunk of chunks) {
-    const text = isAfterReturn && chunk.startsWith('\n') ? chunk.slice(1) : chunk;
-    isAfterReturn = chunk.endsWith('\r');
-    const [end = '', ...lines] = text.split(text.includes('\r') ? /\r\n?|\n/ : '\n');
-    pendingPieces.push(end);
-    pendingLength += end.length;
+    // A CRLF that is split between two chunks is one line break.
+    const text = previousChunkEndedWithCr && chunk.startsWith('\n') ? chunk.slice(1) : chunk;
+    previousChunkEndedWithCr = chunk.endsWith('\r');
+    const lineBreak = text.includes('\r') ? /\r\n?|\n/ : '\n';
+    const [restOfPendingLine = '', ...lines] = text.split(lineBreak);
+    pendingPieces.push(restOfPendingLine);
+    pendingLength += restOfPendingLine.length;
     lineCount += lines.length;
     checkValueLength(pendingLength);
     checkLines(lineCount);
-    const next = lines.pop();
-    if (next === undefined) continue;
-    const first = pendingPieces.join('');
-    pendingPieces = [next];
-    pendingLength = next.length;
-    yield [first, ...lines];
+    const startOfNextLine = lines.pop();
+    if (startOfNextLine === undefined) continue;
+    const completedLine = pendingPieces.join('');
+    pendingPieces = [startOfNextLine];
+    pendingLength = startOfNextLine.length;
+    yield [completedLine, ...lines];
   }
   yield [pendingPieces.join('')];
 }

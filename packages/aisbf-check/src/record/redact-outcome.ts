@@ -4,16 +4,21 @@ import type { HttpResponse, Outcome, Response, SqlResponse, StoreWatch } from '.
 import { BODY_CAP, capBody } from './body-cap.js';
 import type { Redactor } from './redact.js';
 
+// Removes secrets from the outcome of a probe: its response (`answered`), its error (`unanswered`), or why it was not sent (`withheld`).
+
+const MAX_ERROR_MESSAGE_LENGTH = 1000;
+
 /**
  * Checks need the whole body of a successful JSON or stream response. For pages and errors, which may echo the request, the beginning is
- * enough. The runner's size limit applies to every body before this.
+ * enough. Even a whole body is bounded, because its size was limited when it was received.
  */
 const isKeptWhole = ({ status, headers: { 'content-type': type = '' } }: HttpResponse): boolean =>
   status === 200 && (maybeJson(type) || type.startsWith('text/event-stream'));
 
 function redactHttpResponse(response: HttpResponse, redactor: Redactor): HttpResponse {
   // Redact first: truncating could leave half a token, which would no longer be recognised.
-  const body = capBody(redactor.text(response.body), isKeptWhole(response) ? Number.POSITIVE_INFINITY : BODY_CAP);
+  const maxBytes = isKeptWhole(response) ? Number.POSITIVE_INFINITY : BODY_CAP;
+  const body = capBody(redactor.text(response.body), maxBytes);
   const { servedBy } = response;
   return {
     ...response,
@@ -31,6 +36,7 @@ function redactSqlResponse(response: SqlResponse, redactor: Redactor): SqlRespon
   return { ...response, rows };
 }
 
+/** Redacts the measurements of the Redis monitor. Their `words` are the error messages of rejected writes and lost connections. */
 function redactWatch(watch: StoreWatch, redactor: Redactor): StoreWatch {
   const redactAll = (messages: readonly string[]): readonly string[] => messages.map((message) => redactor.text(message));
   const { writes, lost } = watch;
@@ -57,6 +63,7 @@ function redactResponse(response: Response, redactor: Redactor): Response {
       // A certificate is public.
       return response;
     case 'bracket':
+      // A bracket reads a store before, during (`meanwhile`) and after some HTTP requests. Each read has an outcome of its own.
       return {
         ...response,
         before: response.before.map((outcome) => redactOutcome(outcome, redactor)),
@@ -67,6 +74,7 @@ function redactResponse(response: Response, redactor: Redactor): Response {
         problems: response.problems.map((problem) => redactor.text(problem)),
       };
     case 'convergence':
+      // A convergence probe makes changes and waits for the nodes to show them. `made` is the outcome of making a change.
       return {
         ...response,
         changes: response.changes.map((change) => ({ ...change, made: redactOutcome(change.made, redactor) })),
@@ -81,7 +89,7 @@ export function redactOutcome(outcome: Outcome, redactor: Redactor): Outcome {
     case 'answered':
       return { kind: 'answered', answer: redactResponse(outcome.answer, redactor) };
     case 'unanswered':
-      return { ...outcome, message: redactor.text(outcome.message).slice(0, 1000) };
+      return { ...outcome, message: redactor.text(outcome.message).slice(0, MAX_ERROR_MESSAGE_LENGTH) };
     case 'withheld':
       return { ...outcome, detail: redactor.text(outcome.detail) };
   }

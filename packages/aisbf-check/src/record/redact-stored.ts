@@ -9,21 +9,29 @@ import { titleOf } from './migrate-observation.js';
 import type { Redactor } from './redact.js';
 import { redactOutcome } from './redact-outcome.js';
 
-/** The values that built-in checks have hashed into a probe's key to distinguish two reads of the same Redis key. */
-const REDIS_READ_VARIANTS = [0, 'still-there'];
+/*
+ * Redacts the events of old run records. Two kinds of key occur here: a Redis key (`request.op.key`), and a probe key (`request.key`),
+ * which identifies a request in the record and has the form `TITLE #HASH`.
+ */
+
+const DEFAULT_VARIANT = 0;
+/** The values that built-in checks have hashed into a probe key to distinguish two reads of the same Redis key. */
+const REDIS_READ_VARIANTS = [DEFAULT_VARIANT, 'still-there'];
 
 /**
- * A Redis key of the response cache contains the provider's endpoint, which may contain a password. The probe's own key is recomputed from
- * the redacted endpoint, as checks compute it. The old probe key must not stay, because its plain hash could confirm a guessed password.
+ * A Redis key of the response cache contains the provider's endpoint, which may contain a password. This redacts the Redis key, and
+ * recomputes the probe key from it, as checks do. The old probe key must not stay, because its hash could confirm a guessed password.
  */
 function redactRedisRequest(request: RedisRequest, redactor: Redactor): RedisRequest {
   if (!('key' in request.op)) return request;
   const op = { ...request.op, key: redactor.text(request.op.key) };
   if (op.key === request.op.key) return request;
-  const variant = REDIS_READ_VARIANTS.find((nth) => request.key.endsWith(`#${digest([request.op, nth])}`)) ?? 0;
+  const wasHashedWith = (candidate: number | string): boolean => request.key.endsWith(`#${digest([request.op, candidate])}`);
+  const variant = REDIS_READ_VARIANTS.find(wasHashedWith) ?? DEFAULT_VARIANT;
   return { ...request, op, key: `Redis ${op.name} ${op.key} #${digest([op, variant])}` };
 }
 
+/** A bracket is a probe that reads a store before, during (`meanwhile`) and after some HTTP requests. Its key depends on those reads. */
 function redactBracket(request: BracketRequest, redactor: Redactor): BracketRequest {
   const redactRead = (read: ReadRequest): ReadRequest => (read.kind === 'redis' ? redactRedisRequest(read, redactor) : read);
   const redacted = {
@@ -53,15 +61,16 @@ const redactResult = (result: TestResult, redactor: Redactor): TestResult => ({
   data: mapValues(result.data, (value) => (value === undefined ? value : redactJson(value, redactor))),
 });
 
-/** Redacts an event that was read from a file: earlier versions recorded the secrets that nodes returned. What is redacted already stays as it is. */
+/** Redacts an event that was read from a file, because earlier versions recorded the secrets that nodes returned. Redacting twice is harmless. */
 export function redactStoredEvent(event: RunEvent, redactor: Redactor): RunEvent {
   switch (event.type) {
     case 'observed': {
-      const { question, outcome } = event.observation;
-      const redacted = { question: redactRequest(question, redactor), outcome: redactOutcome(outcome, redactor) };
+      const { question: request, outcome } = event.observation;
+      const redacted = { question: redactRequest(request, redactor), outcome: redactOutcome(outcome, redactor) };
       return { ...event, observation: { ...event.observation, ...redacted } };
     }
     case 'judged':
+      // This event stores the result (`verdict`) of a test case.
       return { ...event, verdict: redactResult(event.verdict, redactor) };
     case 'run-ended':
       return event.problems === undefined ? event : { ...event, problems: event.problems.map((problem) => redactor.text(problem)) };

@@ -19,42 +19,46 @@ export const DROPPED_HEADERS: ReadonlySet<string> = new Set([
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 /**
- * Removes secrets from whatever is about to be recorded. The run's own secrets are replaced with their names. Others, such as a password in a
- * provider's URL, are recognised by their form and replaced with a digest.
+ * Removes secrets from whatever is about to be recorded. The run's own secrets are replaced with their names. Foreign secrets, such as a
+ * password in a provider's URL, are recognised by their form and replaced with a marker that contains a keyed hash (a digest).
  */
 export class Redactor {
-  readonly #names = new Map<string, string>();
-  readonly #shortNames = new Map<string, string>();
-  #anywhere: RegExp | undefined;
-  #asCredential: RegExp | undefined;
+  /** These map each encoded form of a known secret to its replacement. */
+  readonly #longReplacements = new Map<string, string>();
+  readonly #shortReplacements = new Map<string, string>();
+  #longSecretsPattern: RegExp | undefined;
+  #shortSecretsPattern: RegExp | undefined;
   readonly #foreign: ForeignSecrets;
 
-  /** @param run determines the key of the digests; without it, the digests of this instance match no others */
+  /** @param run makes all redactors of one run give a secret the same digest; without it, the digests are unique to this instance */
   constructor(secrets: Iterable<Secret> = [], run?: RedactedRun) {
     this.#foreign = new ForeignSecrets(run);
     for (const secret of secrets) this.add(secret);
   }
 
-  /** Replaces the value and its usual encodings with the secret's name from now on. The password in a URL is also replaced by itself. */
+  /** Replaces the secret and its usual encodings with the secret's name from now on. For a URL, its password alone is replaced too. */
   add(secret: Secret): void {
-    this.#replace(secret.reveal(), String(secret));
+    this.#registerReplacement(secret.reveal(), String(secret));
   }
 
   /** Replaces the value with a marker from now on, and returns that marker. {@link Redactor.restore} reverses it. */
   hide(value: string): string {
     const marker = this.#foreign.hide(value);
-    this.#replace(value, marker);
+    this.#registerReplacement(value, marker);
     return marker;
   }
 
-  #replace(value: string, replacement: string): void {
+  #registerReplacement(value: string, replacement: string): void {
     for (const form of encodedFormsOf(value)) {
-      const names = form.length < MIN_LENGTH_TO_REPLACE_ANYWHERE ? this.#shortNames : this.#names;
-      if (!names.has(form)) names.set(form, replacement);
+      const replacements = form.length < MIN_LENGTH_TO_REPLACE_ANYWHERE ? this.#shortReplacements : this.#longReplacements;
+      if (!replacements.has(form)) replacements.set(form, replacement);
     }
-    this.#anywhere = alternation(this.#names, (forms) => `(?:${forms})`);
+    this.#longSecretsPattern = alternation(this.#longReplacements, (forms) => `(?:${forms})`);
     // A short secret is replaced only after `Bearer`, or as the password of a URL.
-    this.#asCredential = alternation(this.#shortNames, (forms) => `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])|(?<=:)(?:${forms})(?=@)`);
+    this.#shortSecretsPattern = alternation(
+      this.#shortReplacements,
+      (forms) => `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])|(?<=:)(?:${forms})(?=@)`,
+    );
   }
 
   /** Returns the text with every secret replaced. */
@@ -74,8 +78,8 @@ export class Redactor {
 
   #withoutOwnSecrets(text: string): string {
     let clean = text;
-    if (this.#anywhere) clean = clean.replace(this.#anywhere, (form) => this.#names.get(form) ?? '***');
-    if (this.#asCredential) clean = clean.replace(this.#asCredential, (form) => this.#shortNames.get(form) ?? '***');
+    if (this.#longSecretsPattern) clean = clean.replace(this.#longSecretsPattern, (form) => this.#longReplacements.get(form) ?? '***');
+    if (this.#shortSecretsPattern) clean = clean.replace(this.#shortSecretsPattern, (form) => this.#shortReplacements.get(form) ?? '***');
     return clean;
   }
 
@@ -90,8 +94,9 @@ export class Redactor {
   }
 }
 
-function alternation(names: ReadonlyMap<string, string>, wrap: (forms: string) => string): RegExp | undefined {
-  if (names.size === 0) return undefined;
-  const longestFirst = [...names.keys()].sort((a, b) => b.length - a.length);
+/** Builds a pattern that matches any key of the map, longest first. `wrap` receives `a|b|c`, and adds the context in which they match. */
+function alternation(replacements: ReadonlyMap<string, string>, wrap: (forms: string) => string): RegExp | undefined {
+  if (replacements.size === 0) return undefined;
+  const longestFirst = [...replacements.keys()].sort((a, b) => b.length - a.length);
   return new RegExp(wrap(longestFirst.map(escapeRegExp).join('|')), 'g');
 }

@@ -2,13 +2,13 @@ import { z } from 'zod';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { Secret } from '../model/secret.js';
 
-/** A record stores only the name of a secret. It is restored with an empty value, so no request can be sent with it. */
+/** A record stores a secret as `${NAME}`. It is restored with that name and an empty value, so no request can be sent with it. */
 const secret = z.string().transform((text) => new Secret(text.replace(/^\$\{(.*)\}$/s, '$1'), ''));
 const identity = z.looseObject({ id: z.string(), kind: z.enum(['global', 'user']), token: secret });
-const named = z.looseObject({ id: z.string() });
+const objectWithId = z.looseObject({ id: z.string() });
 const proxyServer = z.looseObject({ url: z.string(), login: secret.exactOptional() });
 
-const shape = z.looseObject({
+const storedClusterSchema = z.looseObject({
   name: z.string(),
   environment: z.string(),
   contract: z.string(),
@@ -26,21 +26,23 @@ const shape = z.looseObject({
       noProxy: z.array(z.string()),
     })
     .exactOptional(),
+  // Neighbours are other environments, such as staging.
   neighbours: z.array(z.looseObject({ name: z.string(), probe: z.looseObject({ identity }).exactOptional() })),
   rateLimit: z.looseObject({ identity }).exactOptional(),
-  routes: z.array(named),
-  consistency: z.array(named),
+  routes: z.array(objectWithId),
+  consistency: z.array(objectWithId),
   // Older records lack `observeMs`.
   limits: z.looseObject({ observeMs: z.number().default(0) }),
   allow: z.array(z.string()),
   waivers: z.array(z.looseObject({ finding: z.string() })),
 });
 
+/** Only narrows the type. The schema has already validated the fields that readers depend on. */
 const isCluster = (value: unknown): value is Cluster => typeof value === 'object' && value !== null && 'limits' in value;
 
 /** Restores the cluster from the JSON of a run record. Its secrets keep their names, but have no values. @throws {z.ZodError} if it is invalid */
 export function reviveCluster(json: unknown): Cluster {
-  const revived: unknown = shape.parse(json);
+  const revived: unknown = storedClusterSchema.parse(json);
   if (!isCluster(revived)) throw new Error('its cluster is incomplete');
   return revived;
 }

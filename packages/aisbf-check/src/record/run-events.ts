@@ -1,17 +1,17 @@
 import type { RunEvent, RunRecord } from './events.js';
 
-/** Turns a record back into the events that a run writes. A merged record yields the events of its parts, one part after the other. */
+/** Turns a run record back into the events that a run writes. A record that was merged from several runs yields them one after the other. */
 export function* runEvents(record: RunRecord): Iterable<RunEvent> {
-  const { started, decided, planned, observations, repeated = [], judged = [], ended, merged } = record;
+  const { started, decided: contractDecision, planned, observations, repeated = [], judged: storedResults = [], ended, merged } = record;
   if (merged !== undefined) {
     for (const part of merged.parts) yield* runEvents(part);
     return;
   }
   yield started;
-  if (decided !== undefined) yield decided;
+  if (contractDecision !== undefined) yield contractDecision;
   if (planned !== undefined) yield planned;
   for (const observation of observations) yield { type: 'observed', observation };
   yield* repeated;
-  yield* judged;
+  yield* storedResults;
   if (ended !== undefined) yield ended;
 }

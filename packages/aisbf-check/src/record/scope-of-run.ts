@@ -2,7 +2,10 @@ import { digest } from '../model/key.js';
 import { shellQuote } from '../model/shell-quote.js';
 import type { RunStarted } from './events.js';
 
-/** The fields that show that a run covered only a part of the cluster. */
+/**
+ * The fields that show that a run covered only a part of the cluster: its filters, its shard, the location that it probed from
+ * (`vantage`), and the record whose failures it repeats (`replayOf`).
+ */
 export type Narrowed = Pick<RunStarted, 'selection' | 'shard' | 'vantage' | 'replayOf'>;
 
 /**
@@ -17,12 +20,13 @@ function checkOptions(selected: readonly string[], all: readonly string[]): read
 }
 
 const MAX_NAMED_SPECS = 3;
+const DIGEST_LENGTH = 8;
 
-/** The scope becomes a label of metrics, so a long list of names is replaced with its digest. */
+/** Describes the selected specs (tests that users wrote). The text becomes a metric label, so a long list is replaced with its hash. */
 function specOptions(names: readonly string[]): readonly string[] {
   const sorted = names.toSorted();
   return sorted.length > MAX_NAMED_SPECS
-    ? [`${sorted.length} specs (${digest(sorted, 8)})`]
+    ? [`${sorted.length} specs (${digest(sorted, DIGEST_LENGTH)})`]
     : sorted.map((name) => `--spec ${shellQuote(name)}`);
 }
 
@@ -35,13 +39,13 @@ function specOptions(names: readonly string[]): readonly string[] {
 export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
   // The original record determines the test cases of a replay, so its name is enough.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
-  const { check, spec, ...others } = selection ?? {};
+  const { check: selectedChecks, spec: selectedSpecs, ...otherFilters } = selection ?? {};
   const checkIds = checks.map(({ id }) => id);
-  return [
-    ...(spec === undefined ? [] : specOptions(spec)),
-    ...(check === undefined || spec !== undefined ? [] : checkOptions(check, checkIds)),
-    ...Object.entries(others).map(([name, ids]) => `--${name} ${ids.toSorted().join()}`),
-    ...(vantage === undefined ? [] : [`--vantage ${vantage}`]),
-    ...(shard === undefined ? [] : [`--shard ${shard.index}/${shard.of}`]),
-  ].join(' ');
+  const options: string[] = [];
+  if (selectedSpecs !== undefined) options.push(...specOptions(selectedSpecs));
+  else if (selectedChecks !== undefined) options.push(...checkOptions(selectedChecks, checkIds));
+  for (const [name, ids] of Object.entries(otherFilters)) options.push(`--${name} ${ids.toSorted().join()}`);
+  if (vantage !== undefined) options.push(`--vantage ${vantage}`);
+  if (shard !== undefined) options.push(`--shard ${shard.index}/${shard.of}`);
+  return options.join(' ');
 }

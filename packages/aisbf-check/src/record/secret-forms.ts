@@ -13,18 +13,23 @@ export function encodedFormsOf(value: string): readonly string[] {
 
 function encodingsOf(text: string): readonly string[] {
   const bytes = Buffer.from(text, 'utf8');
+  // HTML forms encode some characters differently from URLs. A field without a name is serialised as `=VALUE`.
+  const formEncoded = new URLSearchParams([['', text]]).toString().slice('='.length);
+  const jsonEscaped = JSON.stringify(text).slice(1, -1);
   return [
     encodeURIComponent(text),
-    // HTML forms encode some characters differently.
-    new URLSearchParams([['', text]]).toString().slice(1),
-    JSON.stringify(text).slice(1, -1),
+    formEncoded,
+    jsonEscaped,
     bytes.toString('base64'),
     bytes.toString('base64url'),
     ...[0, 1, 2].flatMap((shift) => base64PiecesAt(bytes, shift)),
   ];
 }
 
-/** Base64 encodes groups of 3 bytes. Returns the characters that depend only on the value, if it starts `shift` bytes into a group. */
+/**
+ * Base64 encodes each group of 3 bytes as 4 characters. Inside a longer text, the value may start `shift` bytes into a group. Returns the
+ * characters of the groups that hold only bytes of the value, because the first and last group also depend on the surrounding text.
+ */
 function base64PiecesAt(value: Buffer, shift: number): readonly string[] {
   const shifted = Buffer.concat([Buffer.alloc(shift), value]);
   const from = shift === 0 ? 0 : 4;

@@ -4,6 +4,8 @@ import type { RunEvent } from './events.js';
 import { makeFolder } from './make-folder.js';
 import { messageOf, RecordError } from './record-error.js';
 
+const OWNER_READ_WRITE = 0o600;
+
 /**
  * Writes a run record, one JSON line per event. A line is handed to the system before {@link RecordWriter.write} returns, so what
  * happened can be read even if this process is killed. Only the owner can read the file. Events are written unchanged, because the runner
@@ -17,9 +19,9 @@ export class RecordWriter implements Disposable {
   constructor(readonly path: string) {
     try {
       makeFolder(dirname(path));
-      this.#descriptor = openSync(path, 'w', 0o600);
+      this.#descriptor = openSync(path, 'w', OWNER_READ_WRITE);
       // An existing file would otherwise keep its mode.
-      fchmodSync(this.#descriptor, 0o600);
+      fchmodSync(this.#descriptor, OWNER_READ_WRITE);
     } catch (cause) {
       throw new RecordError(`Failed to start the run record ${path}: ${messageOf(cause)}. Please name a file that can be written.`, {
         cause,

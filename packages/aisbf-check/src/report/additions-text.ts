@@ -4,15 +4,21 @@ import { isNarrowed } from '../record/gaps.js';
 import type { Addition } from './additions.js';
 import { plural } from './words.js';
 
+// Renders advice on "additions": settings of the cluster file, or command-line options, that would let a run test more.
+
 /** Joins as many names as fit in `maxLength` characters, and replaces the others with an ellipsis. */
 function joinToFit(names: readonly string[], maxLength: number): string {
-  const lists = names.map((_, hidden) => [...names.slice(0, names.length - hidden), ...(hidden === 0 ? [] : ['…'])].join(', '));
-  return lists.find((list) => list.length <= maxLength) ?? '…';
+  for (let shownCount = names.length; shownCount > 0; shownCount--) {
+    const shownNames = names.slice(0, shownCount).join(', ');
+    const list = shownCount === names.length ? shownNames : `${shownNames}, …`;
+    if (list.length <= maxLength) return list;
+  }
+  return '…';
 }
 
 /**
- * Renders one line for each addition, which is a setting or an option that would let the run test more. If there are more than `maxLines`, the last
- * line sums up those that do not fit.
+ * Renders one line for each addition, such as `redis:  adds 2 checks: shared-cache, isolation`. If there are more than `maxLines`, the
+ * last line sums up those that do not fit.
  */
 export function additionLines(additions: readonly Addition[], maxLines: number, width: number): readonly string[] {
   const shown = additions.length <= maxLines ? additions : additions.slice(0, maxLines - 1);
@@ -34,21 +40,24 @@ export function additionLines(additions: readonly Addition[], maxLines: number, 
   });
 }
 
+/** The values of `--allow`, in the order in which they are suggested. */
 const PERMISSIONS = [
-  ['spends', 'sends short completions'],
-  ['mutates', 'writes test rows and removes them'],
+  { effect: 'spends', description: 'sends short completions' },
+  { effect: 'mutates', description: 'writes test rows and removes them' },
 ] as const;
 
 /** Suggests the most useful next step after a run that passed, in one line. */
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
-  const permission = PERMISSIONS.find(([effect]) => additions.some(({ label }) => label === `--allow ${effect}`));
+  const permission = PERMISSIONS.find(({ effect }) => additions.some(({ label }) => label === `--allow ${effect}`));
+  // `diagnoseAgain` returns the command line that repeats a run, limited by the given filters.
+  const noFilters = {};
   if (permission !== undefined) {
-    const [allowance, description] = permission;
-    const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, allowance] };
-    return `test more (${description}): ${diagnoseAgain({ ...view, ctx: { ...ctx, cluster } }, {})}`;
+    const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission.effect] };
+    const viewWithPermission = { ...view, ctx: { ...ctx, cluster } };
+    return `test more (${permission.description}): ${diagnoseAgain(viewWithPermission, noFilters)}`;
   }
-  if (isNarrowed(record.started)) return `test everything: ${diagnoseAgain(view, {})}`;
+  if (isNarrowed(record.started)) return `test everything: ${diagnoseAgain(view, noFilters)}`;
   // A setting that enables only one check is optional, such as a rate limit that few clusters have.
   const example = additions.find(({ checks }) => checks.length > 1)?.example;
   return example === undefined ? `run it before each deployment: ${gateAgain(view)}` : `add to the cluster file: ${example}`;

@@ -7,6 +7,11 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 
+/*
+ * Finds out what the user could add so that skipped checks run: a declaration, which is a setting of the cluster file, or a permission
+ * (`--allow`). A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
+ */
+
 /** A setting of the cluster file, or a command-line option, that would let the run test more. */
 export interface Addition {
   /** Its name in reports, such as `mysql:`, `a global token` or `--allow spends`. */
@@ -17,7 +22,7 @@ export interface Addition {
   readonly checks: readonly string[];
 }
 
-/** A declaration is a setting of the cluster file. Reports name it by its key, except for these, whose key is shared or long. */
+/** Reports name a declaration by its key in the cluster file. These get a label instead, because their key is long or not unique. */
 const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   global: 'a global token',
   user: 'a user token',
@@ -49,6 +54,7 @@ export const needsAddition = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'not-evaluated' && (isUndeclared(testCase.verdict) || lacksPermission(testCase));
 
 const UNSET = new Secret('UNSET', '');
+/** Dummy values for declarations, with which a check can be asked whether it would apply. `entry` is the load balancer. */
 const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>> = {
   mysql: { mysql: { url: UNSET, writeUrl: UNSET } },
   testUser: { identities: [{ id: 'probe', kind: 'user', username: 'probe', harness: true, token: UNSET }] },
@@ -61,10 +67,10 @@ const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>>
  */
 function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }: RunView): boolean {
   const placeholder = PLACEHOLDERS[name];
-  return (
-    placeholder === undefined ||
-    checks?.find(({ id }) => id === check)?.notApplicable({ ...ctx, cluster: { ...ctx.cluster, ...placeholder } }) === undefined
-  );
+  if (placeholder === undefined) return true;
+  const contextWithPlaceholder = { ...ctx, cluster: { ...ctx.cluster, ...placeholder } };
+  const reasonNotApplicable = checks?.find(({ id }) => id === check)?.notApplicable(contextWithPlaceholder);
+  return reasonNotApplicable === undefined;
 }
 
 /** An addition that one check needs. */
@@ -73,22 +79,25 @@ type Need = Omit<Addition, 'checks'> & { readonly check: string };
 /** A cluster without authentication has no users, so these cannot be added to its file. */
 const DECLARATIONS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
 
+/** Returns the declaration that a check's skip reason asks for, or an empty list if adding it would not help. */
 function declarationNeeded(check: string, reason: string, view: RunView): readonly Need[] {
-  const named = declarationIn(reason);
-  if (isAuthenticationOff(view.ctx.cluster) && DECLARATIONS_THAT_NEED_A_USER.includes(named)) return [];
-  const name = named === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : named;
+  const requested = declarationIn(reason);
+  if (isAuthenticationOff(view.ctx.cluster) && DECLARATIONS_THAT_NEED_A_USER.includes(requested)) return [];
+  // `writeUrl` is a key inside `mysql`, so a missing `mysql` section is suggested first.
+  const name = requested === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : requested;
   if (name === undefined || !wouldEnableCheck(name, check, view)) return [];
   return [{ check, label: declarationLabel(name), example: DECLARATIONS[name].example }];
 }
 
-function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): readonly Need[] {
+/** Returns the permissions that a skipped test case needs and that the run lacks. */
+function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
-  // `allow` lists alternatives, such as `spends and mutates or harm`. The first alternative is suggested.
-  const reportedEffects = text(skipped, 'allow')?.split(' or ')[0]?.split(' and ');
-  const effects = reportedEffects ?? [
-    ...skipped.verdict.evidence.map((key) => seen.get(key)?.question.effect),
-    ...(checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? []),
-  ];
+  // The result may list alternatives in `data.allow`, such as `spends and mutates or harm`. The first alternative is suggested.
+  const firstAlternative = text(skipped, 'allow')?.split(' or ')[0];
+  // Otherwise the side effects are those of the test case's requests (`question`), and those that the check declares.
+  const effectsOfRequests = () => skipped.verdict.evidence.map((key) => observationsByKey.get(key)?.question.effect);
+  const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
+  const effects = firstAlternative?.split(' and ') ?? [...effectsOfRequests(), ...effectsOfCheck()];
   const missing = (['spends', 'mutates'] as const).filter((effect) => effects.includes(effect) && !ctx.cluster.allow.includes(effect));
   return missing.map((effect) => ({ check, label: `--allow ${effect}` }));
 }
@@ -106,10 +115,12 @@ export function additionsOf(view: RunView): readonly Addition[] {
       lacksPermission(skipped) ? permissionNeeded(skipped, view) : declarationNeeded(skipped.cell.check, skipped.verdict.reason, view),
     ),
   ];
+  // Only a declaration has an example line.
+  const permissionsFirst = (a: Addition, b: Addition): number => Number(a.example !== undefined) - Number(b.example !== undefined);
   return [...groupedBy(needs, ({ label }) => label)]
     .map(([label, group]): Addition => {
       const example = group[0]?.example;
       return { label, ...omitUndefined({ example }), checks: unique(group.map(({ check }) => check)) };
     })
-    .sort((a, b) => Number(a.example !== undefined) - Number(b.example !== undefined) || b.checks.length - a.checks.length);
+    .sort((a, b) => permissionsFirst(a, b) || b.checks.length - a.checks.length);
 }

@@ -33,6 +33,7 @@ export interface DocumentOptions {
 
 const VERDICT_BY_EXIT_CODE = { 0: 'pass', 1: 'fail', 2: 'unknown' } as const;
 
+/** A run that exits with 0 is a `warn` if it has findings that are not waived. */
 function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document['verdict'] {
   return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_BY_EXIT_CODE[exitCode];
 }
@@ -40,10 +41,14 @@ function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document[
 /** If a check was skipped for lack of a permission, replaces its reason with the `--allow` option that it needs. */
 function withPermissionHint(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
   const check = checks.find(({ id }) => id === summary.id);
-  if (summary.verdict !== 'not-evaluated' || check === undefined || canPass(check, view.ctx)) return summary;
+  if (summary.verdict !== 'not-evaluated' || check === undefined) return summary;
+  const hasPermissions = canPass(check, view.ctx);
+  if (hasPermissions) return summary;
+  // A check lists alternative sets of side effects, and needs the permissions for one set. Reading needs no permission.
   const alternatives = check.needs(view.ctx).map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
-  const lacksDeclaration = view.cells.some(({ cell, verdict }) => cell.check === check.id && isUndeclared(verdict));
-  if (alternatives.length === 0 || lacksDeclaration) return summary;
+  // If the cluster file also lacks a setting for the check, a permission alone would not help.
+  const lacksSetting = view.cells.some(({ cell: testCase, verdict: result }) => testCase.check === check.id && isUndeclared(result));
+  if (alternatives.length === 0 || lacksSetting) return summary;
   const permissions = alternatives.join(' or ');
   const sideEffects = permissions.replaceAll('spends', 'sends completions').replaceAll('mutates', 'writes test data');
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(permissions)}` };
@@ -55,6 +60,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const { checks, record, failOn = 'error', comparison } = options;
   const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
   const notCompared = inconclusiveComparison(comparison);
+  // A run that would pass is inconclusive (exit code 2) if a required part of the comparison could not be made.
   const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
   const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
@@ -79,6 +85,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: neededBy(view.record),
+    // `observer` is the load on the machine that sent the probes. `timing.path`, the list of probes on the critical path, is not published.
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
     ...omitUndefined({ proxy }),
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),

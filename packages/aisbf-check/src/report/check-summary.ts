@@ -3,7 +3,9 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import type { CheckSummary } from './document.js';
 
-/** A check gets the first status in this list that any of its test cases has. */
+// Combines the results (`verdict`) of a check's test cases into one summary. The status `not-evaluated` means skipped.
+
+/** The statuses, worst first. A check gets the first status in this list that any of its test cases has. */
 const MERGE_ORDER = ['fail', 'unknown', 'not-evaluated', 'pass'] as const satisfies readonly ResultStatus[];
 
 /** Returns the worst status. Returns undefined if the list is empty or has only `not-applicable`. */
@@ -17,13 +19,16 @@ function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): st
   for (const { verdict } of cases) {
     if (verdict.status === status) counts.set(verdict.reason, (counts.get(verdict.reason) ?? 0) + 1);
   }
-  const [first] = [...counts].sort((a, b) => b[1] - a[1]);
-  return first?.[0] ?? null;
+  const [mostFrequent] = [...counts].sort(([, countA], [, countB]) => countB - countA);
+  if (mostFrequent === undefined) return null;
+  const [reason] = mostFrequent;
+  return reason;
 }
 
 function summaryOf(view: RunView, id: string): CheckSummary {
   const cases = casesOf(view, id);
   const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
+  // The summary stores these counts in its field `cells`.
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
   const merged = mergeStatuses(cases.map(({ verdict }) => verdict.status));
   if (merged !== undefined) {
@@ -31,13 +36,13 @@ function summaryOf(view: RunView, id: string): CheckSummary {
     const reason = merged === 'pass' || merged === 'fail' ? null : commonestReason(cases, merged);
     return { id, verdict: merged, cells: counts, reason };
   }
-  const notApplicableReason =
-    view.record.planned?.notApplicable.find(({ check }) => check === id)?.why ?? commonestReason(cases, 'not-applicable');
-  const skipReason =
-    view.record.planned === undefined ? 'the run ended before this check was planned' : 'none of its test cases is selected';
-  return notApplicableReason === null || notApplicableReason === undefined
-    ? { id, verdict: 'not-evaluated', cells: counts, reason: skipReason }
-    : { id, verdict: 'not-applicable', cells: counts, reason: notApplicableReason };
+  // The check has no applicable test case. The reason is in the plan, or else in the results of its test cases.
+  const { planned } = view.record;
+  const reasonInPlan = planned?.notApplicable.find(({ check }) => check === id)?.why;
+  const notApplicableReason = reasonInPlan ?? commonestReason(cases, 'not-applicable');
+  if (notApplicableReason !== null) return { id, verdict: 'not-applicable', cells: counts, reason: notApplicableReason };
+  const skipReason = planned === undefined ? 'the run ended before this check was planned' : 'none of its test cases is selected';
+  return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason };
 }
 
 /** Returns one summary for each check, in the order of the run. A shard lists only the checks that it has test cases for. */

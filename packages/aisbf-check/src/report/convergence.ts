@@ -1,12 +1,12 @@
 import { casesOf } from '../judge/result-queries.js';
-import type { RunView } from '../judge/run-view.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 
 /** How long the changes that one check made took to become visible on each node. */
 export interface Convergence {
   readonly check: string;
-  /** The vantage point that measured these times. It is present only if the cluster was probed from several. */
+  /** The location from which these times were measured. It is present only if the cluster was probed from several. */
   readonly vantage?: string;
   /** The declared time limit for a change to become visible. */
   readonly withinMs: number;
@@ -27,18 +27,25 @@ const parseMeasurement = (node: string, entry: Json): readonly Measurement[] => 
   return [{ node, change: entry['change'], ms: typeof ms === 'number' ? ms : null }];
 };
 
+/** Returns the measurements in the result (`verdict`) of one test case (`cell`). */
+function measurementsOf({ cell: { node }, verdict: { data } }: JudgedCase): readonly Measurement[] {
+  const changes = data['changes'];
+  if (node === undefined || !isJsonList(changes)) return [];
+  return changes.flatMap((entry) => parseMeasurement(node, entry));
+}
+
 /** Collects the convergence times of every check that made changes, from the data of its results. */
 export function convergenceOf(view: RunView): readonly Convergence[] {
+  // A run from several locations has one view for each of them.
   if (view.vantages !== undefined)
     return view.vantages.flatMap((part) => convergenceOf(part).map((convergence) => ({ ...convergence, vantage: part.vantage })));
   const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
   return checks.flatMap((check): readonly Convergence[] => {
     const cases = casesOf(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
-    const measurements = cases.flatMap(({ cell: { node }, verdict: { data } }) =>
-      node === undefined || !isJsonList(data['changes']) ? [] : data['changes'].flatMap((entry) => parseMeasurement(node, entry)),
-    );
+    const measurements = cases.flatMap(measurementsOf);
     if (measurements.length === 0) return [];
-    const withinMs = cases.map(({ verdict }) => verdict.data['withinMs']).find((value) => typeof value === 'number') ?? 0;
+    const declaredLimits = cases.map(({ verdict }) => verdict.data['withinMs']);
+    const withinMs = declaredLimits.find((value) => typeof value === 'number') ?? 0;
     const changes = [...new Set(measurements.map(({ change }) => change))].map((change) => ({
       change,
       nodes: Object.fromEntries(measurements.filter((measurement) => measurement.change === change).map(({ node, ms }) => [node, ms])),

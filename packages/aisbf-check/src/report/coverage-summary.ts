@@ -7,7 +7,7 @@ export interface NotCovered {
   readonly example: string;
 }
 
-/** The `area` that is reported if each identity called each of its routes, but not on every node. */
+/** The `area` that is reported when, to fit the budget, each route was tested with only some identities (API tokens) on each node. */
 export const EVERY_IDENTITY = 'every identity on every node';
 
 /** How much of the cluster a run tested. */

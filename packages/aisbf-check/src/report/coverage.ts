@@ -9,6 +9,12 @@ import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summa
 import type { CheckSummary } from './document.js';
 import { untestedForms } from './request-forms.js';
 
+/*
+ * Lists the areas of a cluster that a run did not test, each with the reason or the remedy. A "declaration" is a setting of the cluster
+ * file. A `JudgedCase` is a test case (`cell`) with its result (`verdict`). The permission `spends` allows paid chat completions, and
+ * `mutates` allows writing test data.
+ */
+
 /** The area was not tested because the cluster file lacks a setting. */
 const needsDeclaration = (area: string, name: DeclarationName): NotCovered => ({
   area,
@@ -23,7 +29,7 @@ const needsPermission = (area: string, allow: Allowance): NotCovered => ({
   example: `aisbf-check diagnose --allow ${allow}`,
 });
 
-/** The area could not be tested, and no setting would help. */
+/** The area could not be tested, and no setting would help. The user is pointed to the explanation of the check. */
 const untestable = (area: string, why: string, check: string): NotCovered => ({
   area,
   declare: why,
@@ -35,12 +41,13 @@ const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass
 /** If none of the test cases has a result, reports the cluster file setting that they need. */
 function missingDeclarationOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
   if (cases.some(hasResult)) return [];
-  const keys = cases.flatMap(({ verdict: { data } }) => (typeof data['declare'] === 'string' ? [data['declare']] : []));
-  const declaration = declarationOf(keys[0] ?? '');
+  // The result of a test case that lacks a setting has the setting's key in `data.declare`.
+  const missingKey = cases.map(({ verdict }) => verdict.data['declare']).find((key) => typeof key === 'string');
+  const declaration = declarationOf(missingKey ?? '');
   return declaration === undefined ? [] : [{ area, declare: declaration.key, example: declaration.example }];
 }
 
-/** Database tests write a canary row and look for it on every node. It is the only proof that needs no completion, and `revocation` changes that row. */
+/** The database is tested by writing a test row (the canary) and looking for it on every node, so write access is needed too. */
 function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   const { mysql, allow } = ctx.cluster;
   if (isAuthenticationOff(ctx.cluster)) return [untestable('tokens and use of the database', 'authentication is off', 'identities')];
@@ -78,67 +85,63 @@ const identityCoverage = ({ record: { planned, started } }: RunView): readonly N
 
 /** Returns how much of the cluster the run tested, and what the user could add to test the remaining areas. */
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
-  const { cells } = view;
+  const { cells: testCases } = view;
   const { cluster } = view.ctx;
-  const casesOfCheck = (check: string): readonly JudgedCase[] => cells.filter(({ cell }) => cell.check === check);
+  const casesOfCheck = (check: string): readonly JudgedCase[] => testCases.filter(({ cell }) => cell.check === check);
   // `because` is the code with which a test case explains why it could not test something.
-  const hasReason = (why: string): boolean => cells.some(({ verdict }) => verdict.data['because'] === why);
+  const hasReason = (why: string): boolean => testCases.some(({ verdict }) => verdict.data['because'] === why);
   const nodeReachCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
+  const hasBalancer = cluster.entry !== undefined;
+  const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
+  const hasSeveralWorkers = cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id));
+  const wasTooBusyForLatency = casesOfCheck('latency').some(
+    ({ verdict }) => verdict.status === 'not-applicable' && verdict.data['because'] === 'busy',
+  );
+  const balancerBlocksRootPath = casesOfCheck('balancer-parity').some(
+    ({ verdict }) => verdict.status === 'pass' && verdict.data['isRootClosed'] === true,
+  );
+  const wasRateLimited = view.record.observations.some(({ admission }) => admission?.limited !== undefined);
+  const onlyIf = (condition: boolean, area: NotCovered): readonly NotCovered[] => (condition ? [area] : []);
   return {
-    evaluated: summaries.filter(({ cells }) => cells.pass + cells.fail > 0).length,
+    evaluated: summaries.filter(({ cells: counts }) => counts.pass + counts.fail > 0).length,
     of: summaries.length,
     notCovered: [
       ...databaseCoverage(view.ctx),
       ...cacheCoverage(cluster, casesOfCheck('shared-cache')),
-      ...(cluster.entry === undefined
-        ? [needsDeclaration('balancer', 'entry')]
-        : missingDeclarationOf('nodes behind the balancer', nodeReachCases)),
+      ...(hasBalancer ? missingDeclarationOf('nodes behind the balancer', nodeReachCases) : [needsDeclaration('balancer', 'entry')]),
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),
       ...identityCoverage(view),
-      ...(cluster.identities.some(({ kind }) => kind === 'global') ? [] : [needsDeclaration('inventory', 'global')]),
+      ...onlyIf(!hasGlobalToken, needsDeclaration('inventory', 'global')),
       ...missingDeclarationOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
-      ...(hasReason('one-node-only')
-        ? [untestable('other nodes behind the balancer', 'each client from here reaches one node', 'balancer-parity')]
-        : []),
-      ...(hasReason('no-process-mark') ? [needsPermission('nodes as separate processes', 'mutates')] : []),
-      ...(hasReason('no-login-count')
-        ? [untestable('nodes as separate processes', 'no login count to compare', 'separate-processes')]
-        : []),
-      ...(cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id))
-        ? [untestable('each worker by itself', 'a request cannot choose its worker', 'separate-processes')]
-        : []),
-      ...(hasReason('reload-of-one-worker') ? [untestable('dashboard changes', 'a reload reaches one worker', 'config-convergence')] : []),
-      ...(hasReason('limit-of-each-worker') ? [untestable('rate limit', 'each worker counts for itself', 'spread-limit')] : []),
-      ...(hasReason('sticky-sessions') ? [untestable('dashboard sessions across nodes', 'they are sticky', 'dashboard-session')] : []),
-      ...(hasReason('no-session-through-balancer')
-        ? [untestable('sticky sessions', 'the dashboard is not usable through the balancer', 'dashboard-session')]
-        : []),
-      ...(hasReason('no-echo') ? [untestable('isolation of responses', 'no two models repeat a test word', 'isolation')] : []),
-      ...(casesOfCheck('latency').some(({ verdict }) => verdict.status === 'not-applicable' && verdict.data['because'] === 'busy')
-        ? [untestable('latency', 'this machine was too busy', 'latency')]
-        : []),
-      ...(hasReason('served-from-cache')
-        ? [untestable('repeated chats', 'they are served from the response cache', 'duplicate-chats')]
-        : []),
-      ...(hasReason('one-piece') ? [untestable('buffering of streams', 'they arrive in one piece from the nodes, too', 'streaming')] : []),
-      ...(hasReason('not-exposed')
-        ? [untestable('responses to the wrong client', 'the balancer does not expose the listings that show it', 'private-responses')]
-        : []),
-      ...(casesOfCheck('balancer-parity').some(({ verdict }) => verdict.status === 'pass' && verdict.data['isRootClosed'] === true)
-        ? [untestable('GET / through the balancer', 'it does not pass that path on', 'balancer-parity')]
-        : []),
-      ...(hasReason('validates-chats')
-        ? [untestable('nodes behind the balancer', 'it passes on only valid chats', 'balancer-parity')]
-        : []),
-      ...(hasReason('expired') ? [untestable('shared cache entries', 'they expired before they were read', 'shared-cache')] : []),
-      ...(hasReason('limited')
-        ? [untestable('responses to the wrong client', 'the balancer refused this client', 'private-responses')]
-        : []),
-      ...(view.record.observations.some(({ admission }) => admission?.limited !== undefined)
-        ? [untestable('bursts of requests', 'a rate limit slowed this run down', 'client-refused')]
-        : []),
-      ...(hasReason('forwarded') ? [untestable('new connections to nodes', 'a proxy opens the connections', 'node-health')] : []),
+      ...onlyIf(
+        hasReason('one-node-only'),
+        untestable('other nodes behind the balancer', 'each client from here reaches one node', 'balancer-parity'),
+      ),
+      ...onlyIf(hasReason('no-process-mark'), needsPermission('nodes as separate processes', 'mutates')),
+      ...onlyIf(hasReason('no-login-count'), untestable('nodes as separate processes', 'no login count to compare', 'separate-processes')),
+      ...onlyIf(hasSeveralWorkers, untestable('each worker by itself', 'a request cannot choose its worker', 'separate-processes')),
+      ...onlyIf(hasReason('reload-of-one-worker'), untestable('dashboard changes', 'a reload reaches one worker', 'config-convergence')),
+      ...onlyIf(hasReason('limit-of-each-worker'), untestable('rate limit', 'each worker counts for itself', 'spread-limit')),
+      ...onlyIf(hasReason('sticky-sessions'), untestable('dashboard sessions across nodes', 'they are sticky', 'dashboard-session')),
+      ...onlyIf(
+        hasReason('no-session-through-balancer'),
+        untestable('sticky sessions', 'the dashboard is not usable through the balancer', 'dashboard-session'),
+      ),
+      ...onlyIf(hasReason('no-echo'), untestable('isolation of responses', 'no two models repeat a test word', 'isolation')),
+      ...onlyIf(wasTooBusyForLatency, untestable('latency', 'this machine was too busy', 'latency')),
+      ...onlyIf(hasReason('served-from-cache'), untestable('repeated chats', 'they are served from the response cache', 'duplicate-chats')),
+      ...onlyIf(hasReason('one-piece'), untestable('buffering of streams', 'they arrive in one piece from the nodes, too', 'streaming')),
+      ...onlyIf(
+        hasReason('not-exposed'),
+        untestable('responses to the wrong client', 'the balancer does not expose the listings that show it', 'private-responses'),
+      ),
+      ...onlyIf(balancerBlocksRootPath, untestable('GET / through the balancer', 'it does not pass that path on', 'balancer-parity')),
+      ...onlyIf(hasReason('validates-chats'), untestable('nodes behind the balancer', 'it passes on only valid chats', 'balancer-parity')),
+      ...onlyIf(hasReason('expired'), untestable('shared cache entries', 'they expired before they were read', 'shared-cache')),
+      ...onlyIf(hasReason('limited'), untestable('responses to the wrong client', 'the balancer refused this client', 'private-responses')),
+      ...onlyIf(wasRateLimited, untestable('bursts of requests', 'a rate limit slowed this run down', 'client-refused')),
+      ...onlyIf(hasReason('forwarded'), untestable('new connections to nodes', 'a proxy opens the connections', 'node-health')),
     ],
   };
 }

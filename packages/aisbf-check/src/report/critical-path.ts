@@ -9,9 +9,13 @@ export interface CriticalPathStep {
 
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
-/** A bracket or a convergence only groups other probes, which are recorded separately. A withheld probe was never sent and took no time. */
-const isSentRequest = ({ question, outcome }: Observation): boolean =>
-  question.kind !== 'bracket' && question.kind !== 'convergence' && outcome.kind !== 'withheld';
+/** Whether an observation (a recorded probe) is a single request that was sent. */
+function isSentRequest({ question: request, outcome }: Observation): boolean {
+  // These two kinds only group other probes, which are recorded separately.
+  const isGroup = request.kind === 'bracket' || request.kind === 'convergence';
+  const wasSent = outcome.kind !== 'withheld';
+  return !isGroup && wasSent;
+}
 
 /**
  * Returns the chain of probes that determines the duration of a run, in time order. It starts from the probe that ended last, and repeatedly steps back

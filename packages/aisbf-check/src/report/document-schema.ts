@@ -3,8 +3,11 @@ import { PATTERN_NAMES } from '../model/pattern-name.js';
 import { comparisonSchema } from './comparison/comparison-schema.js';
 import type { Document } from './document.js';
 
+// The schema of the JSON document that holds the result of a run. Its field names are public, and its descriptions are published.
+
 const count = z.int().min(0);
 
+/** A waiver tolerates a known finding until it expires. */
 const waiver = z.looseObject({
   reason: z.string(),
   link: z.string().exactOptional(),
@@ -12,6 +15,7 @@ const waiver = z.looseObject({
   daysLeft: count.exactOptional().describe('Full days left after the day of the run; 0: today is the last day.'),
 });
 
+/** A component that may be at fault: `factor` is its kind and `level` its name, as in `{ factor: 'node', level: 'n3' }`. */
 const suspect = z.looseObject({
   factor: z.enum(['node', 'identity', 'route', 'provider', 'entry', 'vantage', 'environment', 'store', 'setting', 'spec', 'everything']),
   level: z
@@ -21,6 +25,7 @@ const suspect = z.looseObject({
     ),
 });
 
+/** `failed` out of `of` test cases failed. */
 const failureCount = z.looseObject({ failed: count, of: count });
 
 const change = z.looseObject({
@@ -32,6 +37,7 @@ const change = z.looseObject({
   seen: z.string().describe('Start of the first run that saw the new state.'),
 });
 
+/** A diagnosed problem. */
 const finding = z.looseObject({
   id: z.string(),
   title: z.string().describe('What the run saw, in one sentence. It states a cause only if the run proved it.'),
@@ -41,12 +47,14 @@ const finding = z.looseObject({
     .nullable(),
   layer: z.enum(['balancer', 'node', 'database', 'cache', 'auth', 'provider', 'route', 'network']).nullable(),
   fix: z.enum(['infrastructure', 'route-policy', 'credentials', 'harness']).nullable(),
+  // The suspects that the finding blames.
   culprits: z.array(suspect),
   about: z
     .string()
     .exactOptional()
     .describe('The subject of a finding without suspects, such as a waiver. It distinguishes findings with the same id.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
+  // `inside` counts the test cases that involve the suspects, and `outside` counts the others.
   evidence: z.looseObject({ inside: failureCount, outside: failureCount, facts: z.array(z.string()) }),
   likely: z
     .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that confirms this cause.') }))
@@ -56,7 +64,9 @@ const finding = z.looseObject({
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
+  // How clearly the failures point to the suspects. `aliased` means that the run cannot tell them from other components.
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),
+  // Other sets of suspects that would explain the same failures.
   rivals: z.array(z.array(suspect)),
   waived: waiver.nullable(),
   changes: z.array(change).exactOptional().describe('Changes in the cluster since the last passing run that affect its suspects.'),
@@ -67,10 +77,12 @@ const status = z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicab
 const checkSummary = z.looseObject({
   id: z.string(),
   verdict: status,
+  // The number of test cases with each result.
   cells: z.looseObject({ pass: count, fail: count, unknown: count, notEvaluated: count }),
   reason: z.string().nullable(),
 });
 
+/** One execution of a spec, which is a test that a user wrote. */
 const specTest = z.looseObject({
   id: z.string().describe('The test case id.'),
   node: z.string().exactOptional().describe('Absent through the balancer, and for a spec that only reads the stores.'),
@@ -108,7 +120,8 @@ const spec = z.looseObject({
   tests: z.array(specTest).describe('One for each target and identity.'),
 });
 
-const share = z.number().min(0).exactOptional();
+/** An optional non-negative number. */
+const optionalMeasurement = z.number().min(0).exactOptional();
 
 const timing = z.looseObject({
   durationMs: count,
@@ -118,13 +131,14 @@ const timing = z.looseObject({
   betweenMs: count.describe('Time spent on this machine between the probes of the critical path.'),
 });
 
+/** The load on the machine that sent the probes. */
 const observer = z.looseObject({
   loopDelayMs: z.looseObject({ p50: count, p99: count, max: count }).describe('Event loop delay of aisbf-check.'),
   cores: count,
   cpuMs: count.exactOptional().describe('Processor time of aisbf-check.'),
-  load: share.describe('The 1-minute load average when the run ended.'),
-  waitingShare: share.describe('Share of the run in which aisbf-check was waiting for a processor.'),
-  stolenShare: share.describe('Share of processor time that the host gave to other virtual machines (steal time).'),
+  load: optionalMeasurement.describe('The 1-minute load average when the run ended.'),
+  waitingShare: optionalMeasurement.describe('Share of the run in which aisbf-check was waiting for a processor.'),
+  stolenShare: optionalMeasurement.describe('Share of processor time that the host gave to other virtual machines (steal time).'),
   ownFailures: count.describe('Attempts that failed on this machine, for example because it ran out of file descriptors.'),
   lostConnections: count.describe('Connections that were reset, closed early or timed out.'),
   starved: z

@@ -1,9 +1,12 @@
 import { plural } from './words.js';
 
-/** Formats a count of the smaller unit as `1 hour 20 min`, or as `1 hour` if there is no remainder. */
-function inTwoUnits(count: number, perLarger: number, larger: (count: number) => string, smaller: (count: number) => string): string {
-  const remainder = count % perLarger;
-  return `${larger(Math.floor(count / perLarger))}${remainder === 0 ? '' : ` ${smaller(remainder)}`}`;
+type UnitFormat = (count: number) => string;
+
+/** Formats a count of a small unit in two units. For example, 80 minutes become `1 hour 20 min`, and 60 minutes become `1 hour`. */
+function inTwoUnits(smallUnits: number, smallPerLarge: number, formatLarge: UnitFormat, formatSmall: UnitFormat): string {
+  const largeText = formatLarge(Math.floor(smallUnits / smallPerLarge));
+  const remainder = smallUnits % smallPerLarge;
+  return remainder === 0 ? largeText : `${largeText} ${formatSmall(remainder)}`;
 }
 
 const seconds = (count: number): string => `${count} s`;
@@ -14,10 +17,14 @@ const days = (count: number): string => plural(count, 'day');
 /** Formats a duration in suitable units: `420 ms`, `4.2 s`, `12 min 34 s`, `1 hour 20 min` or `2 days 3 hours`. */
 export function durationText(ms: number): string {
   // Each unit is chosen after rounding, so that 59.99 s reads `1 min` and not `60 s`.
-  const countOf = (unitMs: number): number => Math.round(ms / unitMs);
-  if (countOf(1) < 1_000) return `${countOf(1)} ms`;
-  if (countOf(100) < 600) return seconds(countOf(100) / 10);
-  if (countOf(1_000) < 3_600) return inTwoUnits(countOf(1_000), 60, minutes, seconds);
-  if (countOf(60_000) < 24 * 60) return inTwoUnits(countOf(60_000), 60, hours, minutes);
-  return inTwoUnits(countOf(3_600_000), 24, days, hours);
+  const wholeMs = Math.round(ms);
+  if (wholeMs < 1_000) return `${wholeMs} ms`;
+  const secondsToOneDecimal = Math.round(ms / 100) / 10;
+  if (secondsToOneDecimal < 60) return seconds(secondsToOneDecimal);
+  const wholeSeconds = Math.round(ms / 1_000);
+  if (wholeSeconds < 60 * 60) return inTwoUnits(wholeSeconds, 60, minutes, seconds);
+  const wholeMinutes = Math.round(ms / 60_000);
+  if (wholeMinutes < 24 * 60) return inTwoUnits(wholeMinutes, 60, hours, minutes);
+  const wholeHours = Math.round(ms / 3_600_000);
+  return inTwoUnits(wholeHours, 24, days, hours);
 }

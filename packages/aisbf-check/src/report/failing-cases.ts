@@ -6,6 +6,8 @@ import type { Style } from './style.js';
 import { MARKS, plural } from './words.js';
 import { wrap } from './wrap.js';
 
+// Renders failed and inconclusive test cases for a terminal. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
+
 export interface CasesOptions {
   readonly style: Style;
   readonly width: number;
@@ -14,26 +16,32 @@ export interface CasesOptions {
 /** Test cases that failed in the same way. Reports show `first` and only count the others. */
 export interface CaseGroup {
   readonly first: JudgedCase;
+  /** All test cases of the group, including `first`. */
   readonly cells: readonly JudgedCase[];
 }
 
 /** Groups the test cases of one check and one target that have the same result code. With `all`, each test case is a group of its own. */
 export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
-  const groups = groupedBy(cases, ({ id, cell, verdict }) =>
-    all ? id : JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]),
-  );
+  const groups = groupedBy(cases, ({ id, cell, verdict }) => {
+    if (all) return id;
+    // The target is the node, the way to it (`entry`: direct or through the balancer), and the location that probed it (`vantage`).
+    return JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]);
+  });
   return [...groups.values()].flatMap((members) => (members[0] === undefined ? [] : [{ first: members[0], cells: members }]));
 }
 
 function groupLines({ first, cells }: CaseGroup, { style, width }: CasesOptions): readonly string[] {
   const more = cells.length === 1 ? '' : style.dim(` and ${cells.length - 1} more like it`);
   const paint = first.verdict.status === 'fail' ? style.red : style.yellow;
-  return [`  ${paint(MARKS[first.verdict.status])} ${first.id}${more}`, `    ${wrap(first.verdict.reason, width, 4)}`];
+  const indent = '    ';
+  return [`  ${paint(MARKS[first.verdict.status])} ${first.id}${more}`, `${indent}${wrap(first.verdict.reason, width, indent.length)}`];
 }
 
 function commandLines(testCase: JudgedCase, view: RunView, style: Style): readonly string[] {
   const command = repeatCommand(testCase, view);
-  const sent = testCase.verdict.evidence.map((key) => view.seen.get(key)).find((one) => one?.traceparent !== undefined);
+  const { seen: observationsByKey } = view;
+  const observations = testCase.verdict.evidence.map((key) => observationsByKey.get(key));
+  const sent = observations.find((observation) => observation?.traceparent !== undefined);
   return [
     // The command is never wrapped, so that it can be copied.
     ...(command === undefined ? [] : [`    ${style.cyan(command)}`]),
@@ -41,11 +49,11 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   ];
 }
 
-/** Returns the failed and the inconclusive test cases, and a text that counts them. Specs are excluded, because they have their own section. */
+/** Returns the failed and the inconclusive test cases, and a text that counts them. Specs (the user's own tests) have their own section. */
 function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCase[]; readonly counts: string } {
-  const cells = view.cells.filter((testCase) => !isSpecCase(testCase));
-  const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
-  const unknown = cells.filter(({ verdict }) => verdict.status === 'unknown');
+  const testCases = view.cells.filter((testCase) => !isSpecCase(testCase));
+  const failed = testCases.filter(({ verdict }) => verdict.status === 'fail');
+  const unknown = testCases.filter(({ verdict }) => verdict.status === 'unknown');
   const counts = [
     ...(failed.length > 0 ? [`${plural(failed.length, 'test')} failed (${MARKS.fail})`] : []),
     ...(unknown.length > 0 ? [`${unknown.length} inconclusive (${MARKS.unknown})`] : []),
@@ -56,7 +64,7 @@ function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCa
 /** Renders every failed or inconclusive test with the command that repeats it. Returns an empty string if there is none. */
 export function renderFailingCases(view: RunView, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
-  const lines = groupSimilarCases(cases, true).flatMap((group) => [
+  const lines = groupSimilarCases(cases, /* all */ true).flatMap((group) => [
     ...groupLines(group, options),
     ...commandLines(group.first, view, options.style),
   ]);
@@ -67,7 +75,7 @@ export function renderFailingCases(view: RunView, options: CasesOptions): string
 export function renderFailureSummary(view: RunView, examples: number, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
   if (cases.length === 0) return '';
-  const shown = groupSimilarCases(cases, false).slice(0, examples);
+  const shown = groupSimilarCases(cases, /* all */ false).slice(0, examples);
   const heading = options.style.dim(`  ${counts}; --all shows each with its command`);
   return [heading, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
 }

@@ -7,10 +7,14 @@ import type { Style } from './style.js';
 import { alternativeWords, evidenceWords, FIX_WORDS, plural, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
 
+// Renders a finding, which is a diagnosed problem, as text. A "waived" finding is one that the user tolerates.
+
 const LABEL_WIDTH = 13;
 /** The most facts that a report shows for one finding. The JSON document has all of them. */
 export const MAX_FACTS = 6;
 const MAX_SPECS = 6;
+/** The most lines of evidence, and of specs, in the brief form of a finding. */
+const MAX_BRIEF_LINES = 2;
 
 function renderField(label: string, text: string, style: Style, width: number): string {
   return `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`;
@@ -19,18 +23,21 @@ function renderField(label: string, text: string, style: Style, width: number): 
 /** Renders the first line of a finding: its severity and its title. */
 export function findingHeadline(finding: Finding, style: Style, width: number): string {
   const severity = finding.waived !== null ? 'waived' : finding.severity;
-  const paint = finding.waived !== null ? style.dim : finding.severity === 'warning' ? style.yellow : style.red;
+  const severityColour = finding.severity === 'warning' ? style.yellow : style.red;
+  const paint = finding.waived !== null ? style.dim : severityColour;
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
 /** Returns the failure counts, followed by the facts. The counts are omitted if the finding has no test cases, or if its first fact already states them. */
 export function evidenceLines(finding: Finding): readonly string[] {
-  const { inside, facts } = finding.evidence;
+  const { inside: casesOfSuspects, facts } = finding.evidence;
   const counts = evidenceWords(finding);
-  return [...(inside.of === 0 || facts[0] === counts ? [] : [counts]), ...facts.slice(0, MAX_FACTS)];
+  const shownFacts = facts.slice(0, MAX_FACTS);
+  const hasTestCases = casesOfSuspects.of !== 0;
+  return hasTestCases && facts[0] !== counts ? [counts, ...shownFacts] : shownFacts;
 }
 
-/** Returns the names of the specs that a finding explains, one per line and at most `limit` lines. */
+/** Returns the names of the specs (the user's own tests) whose failure a finding explains, one per line and at most `limit` lines. */
 export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): readonly string[] {
   const shown = specs.length > limit ? specs.slice(0, limit - 1) : specs;
   return [...shown.map((name) => oneLine(name)), ...(shown.length === specs.length ? [] : [`and ${specs.length - shown.length} more`])];
@@ -53,13 +60,14 @@ const waiverText = (waived: Waived): string =>
   `${expiryText(waived)}: ${waived.reason}${waived.link === undefined ? '' : ` (${waived.link})`}`;
 
 /**
- * Returns the command that reproduces a recorded run in a local test cluster. Returns undefined without a record, and for `spec-fails` and comparison
- * findings, which no injected fault can reproduce.
+ * Returns the command that reproduces a recorded run in a local test cluster. Returns undefined without a record. It also returns undefined
+ * for a failed spec and for differences between two clusters, because no injected fault reproduces those findings.
  */
-export const reproduceCommand = ({ id }: Finding, record: string | null | undefined): string | undefined =>
-  typeof record !== 'string' || id === 'spec-fails' || COMPARISON_FINDINGS.includes(id)
-    ? undefined
-    : `aisbf-check reproduce ${shellQuote(record)}`;
+export function reproduceCommand({ id }: Finding, record: string | null | undefined): string | undefined {
+  if (typeof record !== 'string') return undefined;
+  if (id === 'spec-fails' || COMPARISON_FINDINGS.includes(id)) return undefined;
+  return `aisbf-check reproduce ${shellQuote(record)}`;
+}
 
 export interface FindingTextOptions {
   readonly style: Style;
@@ -81,8 +89,8 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   const addCommand = (label: string, command: string): void => {
     lines.push(`  ${style.dim(label.padEnd(LABEL_WIDTH))}${command}`);
   };
-  add('evidence', ...evidenceLines(finding).slice(0, brief ? 2 : undefined));
-  add('specs', ...explainedSpecLines(finding, brief ? 2 : MAX_SPECS));
+  add('evidence', ...evidenceLines(finding).slice(0, brief ? MAX_BRIEF_LINES : undefined));
+  add('specs', ...explainedSpecLines(finding, brief ? MAX_BRIEF_LINES : MAX_SPECS));
   add('changed', ...changeLines(finding.changes));
   if (!brief && finding.symptom !== null) add('symptom', SYMPTOM_WORDS[finding.symptom]);
   if (!brief && finding.layer !== null) add('layer', finding.layer);

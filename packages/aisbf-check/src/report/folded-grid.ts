@@ -4,11 +4,20 @@ import { needsAddition } from './additions.js';
 import { columnOf, type Grid, markOf, SHARED_COLUMNS } from './grid-data.js';
 import { plural } from './words.js';
 
-const isFailedOrInconclusive = (cell: JudgedCase): boolean => failed(cell) || cell.verdict.status === 'unknown';
+/*
+ * Builds a table of results that is "folded": uninteresting rows and columns are merged into one. A `JudgedCase` is a test case (`cell`)
+ * with its result (`verdict`).
+ */
+
+const isFailedOrInconclusive = (testCase: JudgedCase): boolean => failed(testCase) || testCase.verdict.status === 'unknown';
 
 /** Returns up to `max` names of nodes or checks that have failed or inconclusive test cases, the one with the most failures first. */
-function worstNames(cells: readonly JudgedCase[], nameOf: (cell: JudgedCase) => string | undefined, max: number): readonly string[] {
-  return [...groupedBy(cells.filter(isFailedOrInconclusive), nameOf)]
+function worstNames(
+  testCases: readonly JudgedCase[],
+  nameOf: (testCase: JudgedCase) => string | undefined,
+  max: number,
+): readonly string[] {
+  return [...groupedBy(testCases.filter(isFailedOrInconclusive), nameOf)]
     .map(([name, cases]) => ({ name, failures: cases.filter(failed).length }))
     .sort((a, b) => b.failures - a.failures)
     .slice(0, max)
@@ -30,19 +39,26 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  * `maxNodes` nodes, the columns are folded in the same way.
  */
 export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Grid {
-  const cells = view.cells.filter((one) => one.verdict.status !== 'not-applicable' && !needsAddition(one));
-  const usedColumns = new Set(cells.map(columnOf));
+  // Test cases that only lack a setting or a permission (an "addition") are reported elsewhere.
+  const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !needsAddition(testCase));
+  const usedColumns = new Set(testCases.map(columnOf));
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));
+  // A test case that goes through the load balancer counts for no node.
   const nodeOf = ({ cell }: JudgedCase) => (cell.entry === 'balancer' ? undefined : cell.node);
   const checkOf = ({ cell }: JudgedCase) => cell.check;
-  const keptNodes = nodes.length <= maxNodes ? nodes : worstNames(cells, nodeOf, maxNodes - 1);
+
+  // One column and one row are reserved for the folded nodes and checks.
+  const keptNodes = nodes.length <= maxNodes ? nodes : worstNames(testCases, nodeOf, maxNodes - 1);
+  const keptChecks = worstNames(testCases, checkOf, maxRows - 1);
   const columnLabels = foldLabels(nodes, keptNodes, 'node');
-  const rowLabels = foldLabels([...new Set(cells.map(checkOf))], worstNames(cells, checkOf, maxRows - 1), 'check');
+  const rowLabels = foldLabels([...new Set(testCases.map(checkOf))], keptChecks, 'check');
+
   const columns = [...new Set(columnLabels.values()), ...SHARED_COLUMNS.filter((column) => usedColumns.has(column))];
-  const byRow = groupedBy(cells, (testCase) => rowLabels.get(checkOf(testCase)));
-  const rows = [...new Set(rowLabels.values())].map((check) => {
-    const byColumn = groupedBy(byRow.get(check) ?? [], (testCase) => columnLabels.get(columnOf(testCase)) ?? columnOf(testCase));
-    return { check, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
+  const columnLabelOf = (testCase: JudgedCase): string => columnLabels.get(columnOf(testCase)) ?? columnOf(testCase);
+  const byRow = groupedBy(testCases, (testCase) => rowLabels.get(checkOf(testCase)));
+  const rows = [...new Set(rowLabels.values())].map((rowLabel) => {
+    const byColumn = groupedBy(byRow.get(rowLabel) ?? [], columnLabelOf);
+    return { check: rowLabel, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
   });
   // The balancer and cluster columns have a leading slash internally, so that they cannot clash with a node id.
   return { columns: columns.map((name) => name.replace(/^\//, '')), rows };

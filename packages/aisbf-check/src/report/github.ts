@@ -12,6 +12,8 @@ import type { ReportContext, Reporter } from './reporter.js';
 import { failureDetails, failureText, specFailures } from './specs/spec-failures.js';
 import { terminalText } from './terminal-text.js';
 
+// Reports findings (diagnosed problems) and failed specs (the user's own tests) as annotations in GitHub Actions.
+
 /** The limit is high so that commands, which users copy, are not truncated. */
 const MAX_LINE_LENGTH = 2_000;
 /** GitHub keeps at most 50 annotations per job. */
@@ -21,7 +23,7 @@ const MAX_SPEC_ANNOTATIONS = 50;
 const escapeMessage = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 const escapeProperty = (text: string): string => escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** The step's log shows the message without the title, so the message begins with it. */
+/** Formats an annotation. The message repeats the title, because the log of a workflow step shows only the message. */
 function annotation(level: 'error' | 'warning', title: string, details: readonly string[]): string {
   const message = [title, ...details].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n');
   return `::${level} title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
@@ -41,10 +43,18 @@ function findingAnnotation(finding: Finding, { cluster, record }: Document): str
   ]);
 }
 
-/** Returns one annotation for each failed line of a spec file, unless waivers or a baseline tolerate all its failures. */
+/**
+ * Returns one annotation for each failed line of a spec file, unless all findings that explain its failures are waived.
+ *
+ * @param folder the working directory, relative to the root of the repository
+ */
 function specAnnotations({ view, document, causes }: Assessment, folder: string): string {
   const waived = new Set(document.findings.filter((finding) => finding.waived !== null).map(fingerprintOf));
-  const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((finding) => waived.has(fingerprintOf(finding))) === true;
+  const isTolerated = ({ id }: JudgedCase): boolean => {
+    const findings = causes.get(id);
+    if (findings === undefined) return false;
+    return findings.every((finding) => waived.has(fingerprintOf(finding)));
+  };
   return specFailures(view)
     .filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isTolerated))
     .slice(0, MAX_SPEC_ANNOTATIONS)

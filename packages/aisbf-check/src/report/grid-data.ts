@@ -4,6 +4,8 @@ import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
 import { MARKS } from './words.js';
 
+// Builds the table of results that reports show. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
+
 /** The combined result of one check in one column. */
 export interface GridMark {
   readonly status: ResultStatus;
@@ -27,7 +29,10 @@ const CLUSTER_COLUMN = '/cluster';
 export const SHARED_COLUMNS: readonly string[] = [BALANCER_COLUMN, CLUSTER_COLUMN];
 
 /** Returns the column of a test case. A test through the balancer belongs to the balancer, even if it names a node. */
-export const columnOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? BALANCER_COLUMN : (cell.node ?? CLUSTER_COLUMN));
+export function columnOf({ cell }: JudgedCase): string {
+  if (cell.entry === 'balancer') return BALANCER_COLUMN;
+  return cell.node ?? CLUSTER_COLUMN;
+}
 
 /** Combines the results of test cases into one mark. Returns undefined if none of them is applicable. */
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
@@ -38,15 +43,15 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
     const passedCount = cases.filter(passed).length;
     return { status, text: passedCount === 0 ? 'skipped' : `${MARKS.pass} ${passedCount}, ${count} skipped` };
   }
-  const share = status === 'pass' || cases.length === 1 ? '' : ` ${count} of ${cases.length}`;
-  return { status, text: `${MARKS[status]}${share}` };
+  const countText = status === 'pass' || cases.length === 1 ? '' : ` ${count} of ${cases.length}`;
+  return { status, text: `${MARKS[status]}${countText}` };
 }
 
 /** Builds the table of results by check and node, which the terminal, Markdown and HTML reports render. */
 export function gridOf(view: RunView): Grid {
   const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOf(view, id).length > 0);
-  const used = new Set(view.cells.map(columnOf));
-  const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => used.has(column));
+  const usedColumns = new Set(view.cells.map(columnOf));
+  const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
     const byColumn = groupedBy(casesOf(view, check), columnOf);
     return { check, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };

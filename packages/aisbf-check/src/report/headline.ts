@@ -7,12 +7,14 @@ import { plural } from './words.js';
 
 /** The first line of a report: a status word, and a summary of the run. */
 export interface Headline {
+  /** `PART` is one shard of a run. `INCOMPLETE` is a merged run that lacks shards. */
   readonly word: 'PASS' | 'WARN' | 'INCONCLUSIVE' | 'PART' | 'INCOMPLETE';
   readonly text: string;
 }
 
 /** Returns advice such as `add mysql:` or `add --allow spends`, or undefined if no setting would help. */
 function remedyOf({ declare, example }: NotCovered): string | undefined {
+  // `declare` is the missing option, the missing key of the cluster file, or the reason why the area cannot be tested.
   if (declare.startsWith('--')) return `add ${declare}`;
   const name = declarationIn(example);
   return name === undefined ? undefined : `add ${declarationLabel(name)}`;
@@ -29,7 +31,7 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
 /** Returns a text such as `140 tests passed in 7 of 24 checks. Not tested: cache (add redis:).` */
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
-  const passed = checks.reduce((sum, { cells }) => sum + cells.pass, 0);
+  const passed = checks.reduce((sum, { cells: counts }) => sum + counts.pass, 0);
   const skipped = lackingPermissionText(document.specs);
   const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}.`;
   return `${counts}${skipped === '' ? '' : ` ${skipped}`}${notTestedText(document, brief)}`;
@@ -37,17 +39,21 @@ function coveredText(document: Document, brief = false): string {
 
 /** Lists the checks that have test cases without a result. Checks that only lack a setting or a permission are omitted. */
 function incompleteChecksText({ checks }: Document): string {
+  const lacksSettingOrPermission = (reason: string | null): boolean =>
+    reason !== null && (declarationIn(reason) !== undefined || reason.includes('--allow '));
   const incomplete = checks
-    .filter(({ cells, verdict }) => cells.unknown + cells.notEvaluated > 0 || verdict === 'not-evaluated')
-    .filter(({ reason }) => reason === null || (declarationIn(reason) === undefined && !reason.includes('--allow ')))
+    .filter(({ cells: counts, verdict }) => counts.unknown + counts.notEvaluated > 0 || verdict === 'not-evaluated')
+    .filter(({ reason }) => !lacksSettingOrPermission(reason))
     .map(({ id }) => id);
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
 }
 
 /** Returns a text such as `Shards 7, 9 of 20 are missing: 512 test cases have no result.` */
-function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
-  const subject = missing.length === 1 ? `Shard ${missing[0]} of ${of} is` : `Shards ${missing.join(', ')} of ${of} are`;
-  return `${subject} missing${vantage === undefined ? '' : ` from ${vantage}`}: ${plural(testCases, 'test case')} ${testCases === 1 ? 'has' : 'have'} no result.`;
+function missingShardsText({ missing, of: shardCount, vantage: location, testCases }: Gap): string {
+  const subject = missing.length === 1 ? `Shard ${missing[0]} of ${shardCount} is` : `Shards ${missing.join(', ')} of ${shardCount} are`;
+  const fromLocation = location === undefined ? '' : ` from ${location}`;
+  const verb = testCases === 1 ? 'has' : 'have';
+  return `${subject} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
 }
 
 /** Returns the headline of a single shard, or of a merged run with missing shards. It is shown for any result, so that a partial run is not mistaken for a full one. */

@@ -6,6 +6,11 @@ import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 
+/*
+ * Explains why a run is inconclusive: a check that the cluster file lists under `require` has no result. A `JudgedCase` is a test case
+ * (`cell`) with its result (`verdict`).
+ */
+
 /** A required check that neither passed nor failed. */
 export interface Inconclusive {
   readonly check: string;
@@ -44,20 +49,24 @@ const HINTS: Readonly<Record<string, string>> = {
   intermittent: RETRY_HINT,
 };
 
-const addOrUnrequireHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
+const addSettingOrDropCheckHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
 
 /** Returns the permission that a skipped test case lacked. It comes from the result if that names one, and otherwise from the check. */
 function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
   if (typeof data['allow'] === 'string') return data['allow'];
   if (data['because'] !== 'effect-not-allowed') return undefined;
-  const alternatives = checks.find(({ id }) => id === cell.check)?.needs(view.ctx) ?? [];
-  return alternatives.map((effects) => effects.filter((effect) => effect !== 'read').join(' and ')).join(' or ') || undefined;
+  // A check lists alternative sets of side effects, and needs the permissions for one set. Reading needs no permission.
+  const effectSets = checks.find(({ id }) => id === cell.check)?.needs(view.ctx) ?? [];
+  const alternatives = effectSets.map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
+  const permissions = alternatives.join(' or ');
+  return permissions === '' ? undefined : permissions;
 }
 
 function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]): string {
   const { cell, verdict } = testCase;
+  // The cluster file lacks a setting. The reason, which is printed before the hint, quotes the line to add.
   if (isUndeclared(verdict))
-    return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addOrUnrequireHint(cell.check);
+    return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
   const allow = missingPermissionOf(testCase, view, checks);
   if (allow !== undefined) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
   if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
@@ -81,13 +90,18 @@ function describeUnmetCheck({ check, why }: Unmet, checks: readonly Check[]): In
       hint: 'Correct it under require in the cluster file.',
     };
   }
-  const hint = /; (add|declare) /.test(why)
-    ? addOrUnrequireHint(check)
+  const reasonQuotesSetting = /; (add|declare) /.test(why);
+  const hint = reasonQuotesSetting
+    ? addSettingOrDropCheckHint(check)
     : `Remove ${check} from require, or see aisbf-check explain ${check}.`;
   return { check, testCases: 0, reason: why, hint };
 }
 
-/** Lists the required checks that have no result, each with a reason and a hint, in the order in which they are required. */
+/**
+ * Lists the required checks that have no result, each with a reason and a hint, in the order in which they are required.
+ *
+ * @param explained the ids of the test cases that a finding already explains
+ */
 export function inconclusiveOf(view: RunView, checks: readonly Check[], explained: ReadonlySet<CaseId>): readonly Inconclusive[] {
   const casesWithoutResult = openCases({ view, explained, checks });
   const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
@@ -96,8 +110,15 @@ export function inconclusiveOf(view: RunView, checks: readonly Check[], explaine
     if (unmetCheck !== undefined) return [describeUnmetCheck(unmetCheck, checks)];
     const cases = casesWithoutResult.filter(({ cell }) => cell.check === check);
     const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
-    const [typical] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));
-    if (typical === undefined) return [];
-    return [{ check, testCases: cases.length, reason: typical.verdict.reason, hint: hintFor(typical, view, checks) }];
+    const [caseWithCommonestReason] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));
+    if (caseWithCommonestReason === undefined) return [];
+    return [
+      {
+        check,
+        testCases: cases.length,
+        reason: caseWithCommonestReason.verdict.reason,
+        hint: hintFor(caseWithCommonestReason, view, checks),
+      },
+    ];
   });
 }

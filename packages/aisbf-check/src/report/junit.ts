@@ -19,6 +19,11 @@ import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 
+/*
+ * Renders a run as JUnit XML. `TestCase` is an element of that XML. `JudgedCase` is one of our test cases (`cell`) with its result
+ * (`verdict`). A "spec" is a test that a user wrote, and a "finding" is a diagnosed problem.
+ */
+
 /**
  * Matches characters that XML 1.0 forbids or discourages (https://www.w3.org/TR/xml/#charsets). They cannot be escaped, and a parser may reject a file
  * that contains one.
@@ -71,12 +76,16 @@ function setPosition(testCase: TestCase, file: string, { line }: SourceLocation)
 
 function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): void {
   const { verdict } = judged;
-  const decisive = verdict.evidence[0] === undefined ? undefined : view.seen.get(verdict.evidence[0]);
+  const { seen: observationsByKey } = view;
+  // The first evidence is the request that decided the result.
+  const [decisiveKey] = verdict.evidence;
+  const decisive = decisiveKey === undefined ? undefined : observationsByKey.get(decisiveKey);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   fillResult(testCase, verdict, verdict.reason);
-  const shortForm = specOrShortFormOf(judged, view);
-  if (shortForm !== undefined) setPosition(testCase, shortForm.file, caseFailure(judged, view)?.at ?? shortForm.at);
+  // If the test case comes from a route or consistency item of the cluster file, the report points at the line of that item.
+  const sourceItem = specOrShortFormOf(judged, view);
+  if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, caseFailure(judged, view)?.at ?? sourceItem.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
@@ -88,7 +97,7 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   testCase.className(spec.file).name(specTestName(cell));
   setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
   testCase.time((specDataOf(verdict).latencyMs ?? 0) / 1000);
-  // Properties on thousands of passed tests would make the file several times as slow to build. Their names say the same.
+  // Passed tests get no properties: their names hold the same facts, and thousands of properties make building the file much slower.
   const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
   for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
@@ -98,14 +107,16 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
 function fillFinding(testCase: TestCase, finding: Finding, record: string | null): void {
   const { id, title, waived } = finding;
   testCase.className(id).name(title);
-  if (waived === null)
-    testCase
-      .failure(title, id)
-      .stacktrace(cdataText(terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))));
-  else skipWithReason(testCase, `waived ${waivedText(waived)}`);
+  if (waived !== null) {
+    skipWithReason(testCase, `waived ${waivedText(waived)}`);
+    return;
+  }
+  const plainStyle = styleOf(/* color */ false);
+  const text = terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record }));
+  testCase.failure(title, id).stacktrace(cdataText(text));
 }
 
-/** Adds a test case for each difference, each equal topic and each gap of `gate --against`. */
+/** Reports the comparison of two clusters (`gate --against`): one test case for each difference, and for each equal or uncompared topic. */
 function fillComparison(suite: TestSuite, comparison: Comparison): void {
   const add = (topic: string, name: string): TestCase => suite.testCase().className(`comparison.${topic}`).name(oneLine(name));
   for (const difference of comparison.differences) {

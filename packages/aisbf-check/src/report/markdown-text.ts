@@ -1,13 +1,13 @@
+/** Control characters other than white space, and the marks that change the direction of text. */
+const INVISIBLE_CHARACTERS = /(?!\s)\p{Cc}|[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
+const MARKDOWN_PUNCTUATION = /[\\`*_{}[\]<>()#+!|~&]/g;
+
 /**
  * Escapes text so that Markdown reads no heading, link, tag, table column or mention in it (https://github.github.com/gfm/#backslash-escapes).
  * A mention cannot be escaped (https://docs.github.com/en/get-started/writing-on-github), so a zero-width space is inserted after each `@`.
  */
 export const markdownText = (text: string): string =>
-  text
-    .replace(/(?!\s)\p{Cc}|[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu, '')
-    .replace(/\s+/g, ' ')
-    .replace(/[\\`*_{}[\]<>()#+!|~&]/g, '\\$&')
-    .replaceAll('@', '@\u200b');
+  text.replace(INVISIBLE_CHARACTERS, '').replace(/\s+/g, ' ').replace(MARKDOWN_PUNCTUATION, '\\$&').replaceAll('@', '@\u200b');
 
 /** Formats a table row. The cells must already be escaped. */
 export const markdownRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;

@@ -28,10 +28,12 @@ function collapsible(summary: string, blocks: readonly string[]): string {
   return shown.length === 0 ? '' : [`<details><summary>${summary}</summary>`, ...shown, '</details>'].join('\n\n');
 }
 
+/** Renders a diagnosed problem as a heading, a table of its non-empty fields, and the command to run next. */
 function renderFinding(finding: Finding, record: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const reproduce = reproduceCommand(finding, record);
-  const fields: readonly (readonly [string, string])[] = [
+  const waiverLink = waived?.link === undefined ? '' : ` ${waived.link}`;
+  const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
     ['changed', changeLines(finding.changes).map(markdownText).join('<br>')],
@@ -43,10 +45,7 @@ function renderFinding(finding: Finding, record: string | null): string {
     ['first check', markdownText(firstCheck)],
     ['explain', `\`aisbf-check explain ${id}\``],
     ['reproduce', reproduce === undefined ? '' : `\`${reproduce}\``],
-    [
-      'waived',
-      waived === null ? '' : markdownText(`until ${waived.expires}: ${waived.reason}${waived.link === undefined ? '' : ` ${waived.link}`}`),
-    ],
+    ['waived', waived === null ? '' : markdownText(`until ${waived.expires}: ${waived.reason}${waiverLink}`)],
   ];
   const rows = fields.filter(([, text]) => text !== '').map(([label, text]) => markdownRow([label, text]));
   return [
@@ -84,6 +83,7 @@ function renderGrid(view: RunView): string {
   ].join('\n');
 }
 
+/** Renders tables of how long each change took to become visible on each node. */
 function renderConvergence(view: RunView): string {
   const tables = convergenceOf(view).map(convergenceTable);
   return tables
@@ -99,23 +99,26 @@ function renderConvergence(view: RunView): string {
     .join('\n\n');
 }
 
+/** Lists the checks without a result. Only those have a reason. */
 function renderUntestedChecks({ checks }: Document): string {
   return checks.flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id}, ${verdict}: ${markdownText(reason)}`])).join('\n');
 }
 
 function renderFailedCases(view: RunView): string {
-  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
+  const { cells: testCases } = view;
+  // Specs, which are the user's own tests, have a section of their own.
+  const cases = testCases.filter((testCase) => !isSpecCase(testCase));
   const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
-  const groups = groupSimilarCases([...failed, ...unknown], false);
+  const groups = groupSimilarCases([...failed, ...unknown], /* all */ false);
   if (groups.length === 0) return '';
-  const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells }) => {
-    const more = cells.length === 1 ? '' : ` and ${cells.length - 1} more like it`;
+  const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells: members }) => {
+    const more = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const command = repeatCommand(first, view);
     const head = `${MARKS[first.verdict.status]} \`${first.id}\`${more}: ${markdownText(first.verdict.reason)}`;
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
-  const hidden = groups.slice(MAX_GROUPS).reduce((sum, { cells }) => sum + cells.length, 0);
+  const hidden = groups.slice(MAX_GROUPS).reduce((sum, { cells: members }) => sum + members.length, 0);
   const overflowNote = hidden === 0 ? [] : [`… and ${plural(hidden, 'test case')} more`];
   const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
   return collapsible(counts, [...parts, ...overflowNote]);

@@ -7,7 +7,15 @@ import { spentBy } from '../record/spent.js';
 import type { Assessment } from './assessment.js';
 import type { Reporter } from './reporter.js';
 
-/** The labels that identify a test case. An identity appears by its id in the cluster file, never by its user name or token. */
+/*
+ * Renders a run as Prometheus gauges. A `JudgedCase` has a test case's definition (`cell`), its result (`verdict`), and the components
+ * that its requests involved (`factors`).
+ */
+
+/**
+ * The labels that identify a test case. `entry` is `direct` or `balancer`, and `part` distinguishes several test cases of one check on the
+ * same target. An identity appears by its id in the cluster file, never by its user name or token.
+ */
 const CASE_LABELS = ['cluster', 'check', 'node', 'identity', 'route', 'provider', 'entry', 'part'] as const;
 
 /** The values of the `result` label, which match the words of the text report. */
@@ -29,6 +37,7 @@ const caseLabels = (cluster: string, { cell, factors }: JudgedCase): Record<(typ
   part: cell.part ?? '',
 });
 
+/** The `registers` option of prom-client: the registries to which a new metric is added. */
 type Registers = [Registry<OpenMetricsContentType>];
 
 function registerRunMetrics({ document, view }: Assessment, registers: Registers): void {
@@ -53,7 +62,8 @@ function registerFindings({ document }: Assessment, registers: Registers): void 
     registers,
   });
   for (const { id, title, severity, layer, fix, culprits, firstCheck, waived } of document.findings) {
-    const suspects = culprits.map(({ factor, level }) => `${factor}:${level}`).join(',');
+    // The components that the finding blames are written as `node:n3,route:chat`.
+    const suspects = culprits.map(({ factor: kind, level: name }) => `${kind}:${name}`).join(',');
     const { cluster } = document;
     const labels = { cluster, finding: id, title, severity, layer: layer ?? '', fix: fix ?? '', suspects, first_check: firstCheck };
     finding.set(labels, waived === null ? 1 : 0);
@@ -75,6 +85,7 @@ function registerTestCaseCounts({ document: { cluster }, view }: Assessment, reg
 }
 
 function registerTestCases({ document, view }: Assessment, registers: Registers): void {
+  const { cells: testCases, seen: observationsByKey } = view;
   const options = { labelNames: CASE_LABELS, registers };
   const passed = new Gauge({
     name: 'aisbf_check_test_case_passed',
@@ -86,12 +97,14 @@ function registerTestCases({ document, view }: Assessment, registers: Registers)
     help: 'Duration of the probe that decided a test case.',
     ...options,
   });
-  for (const testCase of view.cells) {
+  for (const testCase of testCases) {
     const { status, evidence } = testCase.verdict;
     if (status !== 'pass' && status !== 'fail') continue;
     const labels = caseLabels(document.cluster, testCase);
     passed.set(labels, status === 'pass' ? 1 : 0);
-    const decisive = evidence[0] === undefined ? undefined : view.seen.get(evidence[0]);
+    // The first evidence is the probe that decided the result.
+    const [decisiveKey] = evidence;
+    const decisive = decisiveKey === undefined ? undefined : observationsByKey.get(decisiveKey);
     if (decisive !== undefined) seconds.set(labels, decisive.durationMs / 1000);
   }
 }
@@ -103,7 +116,7 @@ const createRenderer =
   (assessment) => {
     const registry = new Registry<OpenMetricsContentType>();
     registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
-    // A narrowed run gets a `scope` label, so that a pass on one node does not continue the series of the whole cluster.
+    // A filtered run gets a `scope` label such as `--node n3`, so that its results are not mixed with those of the whole cluster.
     const scope = scopeOf(assessment.view.record.started, allChecks);
     if (scope !== '') registry.setDefaultLabels({ scope });
     for (const register of registrations) register(assessment, [registry]);

@@ -9,9 +9,11 @@ export function opensslCommandOf({ to }: TlsRequest, cluster: Cluster): string |
   const target = targetAddressOf(to, cluster);
   if (target === undefined) return undefined;
   const { hostname, port } = new URL(target.url);
-  const serverName = target.tls?.serverName ?? (target.host === undefined ? hostname : new URL(`https://${target.host}`).hostname);
+  // The name for SNI is the configured one, or else the target's Host header without its port, or else the host of its URL.
+  const requestedHostname = (): string => (target.host === undefined ? hostname : new URL(`https://${target.host}`).hostname);
+  const serverName = target.tls?.serverName ?? requestedHostname();
   const { ca, cert, key } = target.tls ?? {};
-  const words = [
+  const commandParts = [
     'openssl',
     's_client',
     ...opensslProxy(target.url, cluster),
@@ -20,8 +22,8 @@ export function opensslCommandOf({ to }: TlsRequest, cluster: Cluster): string |
     '-servername',
     shellQuote(serverName),
   ];
-  if (ca !== undefined) words.push('-CAfile', shellQuote(ca));
-  if (cert !== undefined) words.push('-cert', shellQuote(cert));
-  if (key !== undefined) words.push('-key', shellQuote(key));
-  return `${words.join(' ')} </dev/null | openssl x509 -noout -subject -issuer -dates -ext subjectAltName`;
+  if (ca !== undefined) commandParts.push('-CAfile', shellQuote(ca));
+  if (cert !== undefined) commandParts.push('-cert', shellQuote(cert));
+  if (key !== undefined) commandParts.push('-key', shellQuote(key));
+  return `${commandParts.join(' ')} </dev/null | openssl x509 -noout -subject -issuer -dates -ext subjectAltName`;
 }

@@ -19,15 +19,16 @@ export function notifySecrets({ slack, teams, webhook, pagerduty, email, github 
 /** Returns every secret of the cluster file. */
 export function secretsOf(cluster: Cluster): readonly Secret[] {
   const { mysql, redis } = cluster;
-  const stores = [mysql?.url, mysql?.writeUrl, mysql?.nodesAccount, redis?.url];
-  const neighbours = cluster.neighbours.map((neighbour) => neighbour.probe?.identity.token);
+  const storeUrls = [mysql?.url, mysql?.writeUrl, mysql?.nodesAccount, redis?.url];
+  // A neighbour is another environment, such as staging, that the cluster file lists. A run may probe it with a token of its own.
+  const neighbourTokens = cluster.neighbours.map((neighbour) => neighbour.probe?.identity.token);
   const passwords = (cluster.dashboards ?? []).map((account) => account.password);
   const identityTokens = cluster.identities.map((identity) => identity.token);
   const all = [
     ...identityTokens,
     ...passwords,
-    ...stores,
-    ...neighbours,
+    ...storeUrls,
+    ...neighbourTokens,
     ...(cluster.notify === undefined ? [] : notifySecrets(cluster.notify)),
     cluster.rateLimit?.identity.token,
     ...loginSecrets(cluster.proxy),
@@ -37,14 +38,16 @@ export function secretsOf(cluster: Cluster): readonly Secret[] {
 
 /** Probes refer to tokens and passwords by name, so that records hold no secret. This class resolves them just before sending. */
 export class Tokens {
+  /** Random tokens that exist only for this run, by name. Each is generated on first use. */
   readonly #ephemeral = new Map<string, Secret>();
-  readonly #wrong = new Secret('a wrong token', `aisbf-check-${randomBytes(24).toString('base64url')}`);
+  /** A token that no node knows, for testing that it is rejected. */
+  readonly #wrongToken = new Secret('a wrong token', `aisbf-check-${randomBytes(24).toString('base64url')}`);
 
   constructor(
     readonly cluster: Cluster,
     readonly redactor: Redactor,
   ) {
-    this.redactor.add(this.#wrong);
+    this.redactor.add(this.#wrongToken);
   }
 
   /** Returns the token to send, or undefined for an anonymous request. @throws {NeedMissing} */
@@ -53,31 +56,32 @@ export class Tokens {
       case 'none':
         return undefined;
       case 'wrong':
-        return this.#wrong;
+        return this.#wrongToken;
       case 'ephemeral':
         return this.#ephemeralToken(bearer.name);
       case 'identity':
         return this.#tokenOf(bearer.id);
       case 'rate-limit':
-        return this.#limitedToken();
+        return this.#rateLimitedToken();
       case 'neighbour':
         return this.#neighbourToken(bearer.name);
     }
   }
 
-  /** Returns the value to bind in a statement. @throws {NeedMissing} */
+  /** Returns the value to bind in an SQL statement. An object refers to a token, and is replaced with it. @throws {NeedMissing} */
   sqlValue(value: SqlValue): string | number | null {
     if (typeof value !== 'object' || value === null) return value;
-    return ('ephemeral' in value ? this.#ephemeralToken(value.ephemeral) : this.#tokenOf(value.tokenOf)).reveal();
+    const token = 'ephemeral' in value ? this.#ephemeralToken(value.ephemeral) : this.#tokenOf(value.tokenOf);
+    return token.reveal();
   }
 
   /** Returns the URL-encoded body of a form. @throws {NeedMissing} */
   form(fields: Readonly<Record<string, FormValue>>): string {
-    const written = Object.entries(fields).map(([name, value]): [string, string] => [
+    const resolvedFields = Object.entries(fields).map(([name, value]): [string, string] => [
       name,
       typeof value === 'string' ? value : this.#passwordOf(value.passwordOf).reveal(),
     ]);
-    return new URLSearchParams(written).toString();
+    return new URLSearchParams(resolvedFields).toString();
   }
 
   #passwordOf(id: string): Secret {
@@ -101,7 +105,7 @@ export class Tokens {
     return identity.token;
   }
 
-  #limitedToken(): Secret {
+  #rateLimitedToken(): Secret {
     const { rateLimit } = this.cluster;
     if (!rateLimit) throw new NeedMissing('no rateLimit is declared');
     return rateLimit.identity.token;

@@ -4,24 +4,28 @@ import { BEFORE_AUTHORITY, findUrlCredentials } from './url-credentials.js';
 
 /** The prefixes of the API keys of well-known providers, and of a JSON Web Token. */
 const KEY_PREFIX = /(?:sk-|xai-|pplx-|nvapi-|gsk_|hf_|gh[pousr]_|github_pat_|AIza|eyJ[\w-]{8,200}\.eyJ)/g;
+/** Matches at a word boundary, or after an escaped line break (`\n` in JSON). */
 const START_OF_WORD = /\b|(?<=\\n)/y;
+/** A key ends at a character that keys do not contain, or at the full stop of a sentence. */
 const END_OF_KEY = /[^\w.-]|\.(?![\w-])/g;
-/** Ids such as `xai-grok-4-fast` begin like keys, but have no long run of random characters. */
+/** Model ids such as `xai-grok-4-fast` begin like keys. A real key has 20 letters or digits in a row, or the length of a Google key. */
 const RANDOM_PART = /[a-zA-Z\d]{20}|^AIza.{35}/;
 
-/** Finds keys that are recognisable without a name. */
+/** Finds API keys by their well-known prefixes. */
 function findKnownKeys(text: string): Span[] {
   const spans: Span[] = [];
   for (let match = matchFrom(KEY_PREFIX, text, 0); match !== null; ) {
     const start = match.index;
-    const end = matchFrom(START_OF_WORD, text, start) === null ? start + 1 : indexFrom(END_OF_KEY, text, start);
+    const startsWord = matchFrom(START_OF_WORD, text, start) !== null;
+    // A prefix inside a word, as in `task-`, is no key. The search then goes on at the next character.
+    const end = startsWord ? indexFrom(END_OF_KEY, text, start) : start + 1;
     if (RANDOM_PART.test(text.slice(start, end))) spans.push({ start, end });
     match = matchFrom(KEY_PREFIX, text, end);
   }
   return spans;
 }
 
-/** Most texts contain no candidate for any of the three searches, and one combined search shows that faster. */
+/** Matches wherever a URL, a secret's field name or a key might begin. Most texts have none, and one combined search shows that quickly. */
 const ANY_START = new RegExp([BEFORE_AUTHORITY, PART_OF_NAME, KEY_PREFIX].map(({ source }) => source).join('|'), 'i');
 
 /** Finds secrets by their format and by the names of their fields, in linear time. The spans are sorted and do not overlap. */

@@ -5,15 +5,20 @@ import type { RunStarted } from '../events.js';
 import { findSecrets } from './find-secrets.js';
 import { isSecretValue, secrecyOf } from './secret-names.js';
 
+/*
+ * "Foreign" secrets are those that the run was not given, such as a provider's key in a node's response. Each is replaced with a marker
+ * that contains a keyed hash (a digest), so that checks can still tell whether two nodes have the same secret.
+ */
+
 /** This key never leaves the process. With it, anybody could test guesses of a password against a digest. */
 const PROCESS_KEY = randomBytes(32);
 const DIGEST_LENGTH = 12;
-/** Limits what is kept for {@link ForeignSecrets.restore}, whatever nodes return. */
+/** These limit the memory for {@link ForeignSecrets.restore}, however many secrets the nodes return. */
 const MAX_REMEMBERED = 10_000;
 const MAX_REMEMBERED_LENGTH = 4096;
 
-/** A secret has the same digest in JSON, where it may be escaped, and in a Redis key. */
-function unescaped(written: string): string {
+/** Removes JSON escapes, so that a secret gets the same digest in a JSON body as in a Redis key. */
+function removeJsonEscapes(written: string): string {
   if (!written.includes('\\')) return written;
   try {
     return String(JSON.parse(`"${written}"`));
@@ -30,13 +35,17 @@ const stringsIn = (value: unknown): readonly string[] => {
 
 /** Returns the values that the cluster file expects in responses. They are in the record anyway, and redacting them would fail the expectation. */
 function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlySet<string> {
-  const matchers = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect.map((entry) => 'matcher' in entry && entry.matcher)));
-  const ofRoutes = routes.map(({ expect }) => [expect.prompt, expect.content]);
-  const texts = stringsIn([consistency.map(({ value }) => value), ofRoutes, matchers]);
-  return new Set(texts.flatMap((text) => [text, ...findSecrets(text).map(({ start, end }) => text.slice(start, end))]));
+  // Specs are tests that users wrote. Some expectations of their steps have a matcher, which holds the expected value.
+  const expectations = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect));
+  const matchers = expectations.map((expectation) => ('matcher' in expectation ? expectation.matcher : undefined));
+  const routeTexts = routes.map(({ expect }) => [expect.prompt, expect.content]);
+  const consistencyValues = consistency.map(({ value }) => value);
+  const texts = stringsIn([consistencyValues, routeTexts, matchers]);
+  const secretsInside = (text: string): readonly string[] => findSecrets(text).map(({ start, end }) => text.slice(start, end));
+  return new Set(texts.flatMap((text) => [text, ...secretsInside(text)]));
 }
 
-/** The run that digests are keyed for. */
+/** The fields that identify a run, and its cluster. Each run has digests of its own. */
 export type RedactedRun = Pick<RunStarted, 'cluster' | 'seed' | 'at' | 'shard'>;
 
 /** Replaces secrets that the run was not given, such as the keys of providers, with keyed digests. */
@@ -47,6 +56,7 @@ export class ForeignSecrets {
 
   /** Within one process, all instances for the same run give the same digests. */
   constructor(run?: RedactedRun) {
+    // `shard.run` is the seed of the whole run, which all its shards share.
     const runId = run === undefined ? randomBytes(16) : (run.shard?.run ?? `${run.seed} ${run.at}`);
     this.#key = createHmac('sha256', PROCESS_KEY).update(runId).digest();
     this.#expected = run === undefined ? new Set() : expectedValues(run.cluster);
@@ -56,8 +66,9 @@ export class ForeignSecrets {
     let redacted = '';
     let position = 0;
     for (const { start, end } of findSecrets(text)) {
-      const written = text.slice(start, end);
-      redacted += text.slice(position, start) + (this.#markerUnlessExpected(unescaped(written)) ?? written);
+      const original = text.slice(start, end);
+      const replacement = this.#markerUnlessExpected(removeJsonEscapes(original)) ?? original;
+      redacted += text.slice(position, start) + replacement;
       position = end;
     }
     return redacted + text.slice(position);
@@ -65,7 +76,8 @@ export class ForeignSecrets {
 
   /** Redacts the value of a header or a column, whose name may show that all of it is a secret. */
   redactField(name: string, value: string): string {
-    return isSecretValue(secrecyOf(name), value) ? (this.#markerUnlessExpected(value) ?? value) : this.redact(value);
+    if (!isSecretValue(secrecyOf(name), value)) return this.redact(value);
+    return this.#markerUnlessExpected(value) ?? value;
   }
 
   /** Puts the secrets back. The result must not be recorded. */

@@ -3,16 +3,24 @@ import { findInCollection } from './secret-collection.js';
 import { isHarmless, isSecretValue, looksGenerated, SECRET_WORDS, type Secrecy, secrecyOf } from './secret-names.js';
 import { END_OF_CACHED_ENDPOINT, ENDING_ESCAPE, indexFrom, matchFrom, PLACEHOLDER, type Span } from './span.js';
 
+/*
+ * Finds secrets by the name that precedes them, as in `"api_key": "X"` or `?token=X`. The search has 3 steps: find a word such as "key",
+ * extend it to the whole name, and read the value after the name. The text may be JSON inside JSON, so many patterns allow backslashes.
+ */
+
 /** Names that mean a secret only in a query: the signature of Azure Storage and the key of Azure Functions. */
 const QUERY_NAMES = 'sig|code';
 const IS_QUERY_NAME = new RegExp(`^(?:${QUERY_NAMES})$`, 'i');
 
+/** Matches a word that may be part of a secret's name. The query names count only before `=`, which is `%3d` when encoded. */
 export const PART_OF_NAME = new RegExp(`${SECRET_WORDS}|(?:${QUERY_NAMES})(?==|%3d)`, 'gi');
 const MAX_NAME_LENGTH = 80;
+/** Captures the characters of a name that lie before the current position. */
 const START_OF_NAME = new RegExp(String.raw`(?<=([\w-]{0,${MAX_NAME_LENGTH}}))`, 'y');
 const END_OF_NAME = /[^\w-]/g;
 /** The letters of an escape such as `\n`, `\u0026` or `%26` look like the start of a name. */
 const REST_OF_ESCAPE = /(?<=\\)(?:u[\da-f]{4}|[nrt])|(?<=%)[\da-f]{2}/iy;
+/** Matches after the `?`, `&` or `#` that introduces a URL parameter, also if that character is escaped. */
 const IN_QUERY = /(?<=[?&#]|&amp;|\\u0026|%3f|%26)/iy;
 
 /** What joins a name and its value: `": `, `=`, or `" value=` as in a form and in a list of name-value pairs. */
@@ -23,10 +31,11 @@ const ASSIGNMENT = new RegExp(
 /** Sentences that quote a credential: `Bearer X`, `Incorrect API key provided: X`. */
 const SENTENCE = /(?<=bearer|api[ _-]?key)(?: provided:| is)? /iy;
 const OPENING_QUOTE = new RegExp(`b?(${QUOTE})`, 'y');
-/** After `"missing token: "` comes punctuation: that quote closes a string. */
+/** Matches what follows the end of a string. In `"missing token: ",` the quote after the name closes a string and opens no value. */
 const AFTER_STRING = /\s{0,40}(?:[,:}\]]|$)|\\{0,15}"/y;
+/** The scheme of an Authorization header, which precedes the secret. */
 const SCHEME = /(?:bearer|basic|token)(?: |%20)/iy;
-/** A URL is searched by itself, and a placeholder stays. */
+/** Values that are skipped: a URL, whose credentials another search finds, and a placeholder of something already redacted. */
 const NOT_A_VALUE = new RegExp(String.raw`[a-z]{1,16}:\\{0,8}/|${PLACEHOLDER}`, 'iy');
 
 const VALUE_ENDS = String.raw`[\s"'<>&]|%26|${ENDING_ESCAPE}|${END_OF_CACHED_ENDPOINT}`;
@@ -38,19 +47,24 @@ const MIN_PASSWORD_LENGTH = 6;
 /** A name in a text, and what follows it up to its value. */
 interface Field {
   readonly name: string;
+  /** Whether the name certainly, possibly or never belongs to a secret. */
   readonly secrecy: Secrecy;
   /** `"api_key": X` is data, `api_key=X` an assignment, `?key=X` a query and `invalid token: X` prose. */
   readonly syntax: 'data' | 'assignment' | 'query' | 'prose';
+  /** The quote that closes the name, if the name is quoted. */
   readonly nameQuote: string | undefined;
   readonly valueStart: number;
 }
 
+/** Returns the span of the whole name that contains the position `index`. */
 function nameAround(text: string, index: number): Span {
-  const start = index - (matchFrom(START_OF_NAME, text, index)?.[1]?.length ?? 0);
-  const escaped = matchFrom(REST_OF_ESCAPE, text, start)?.[0].length ?? 0;
-  return { start: Math.min(start + escaped, index), end: indexFrom(END_OF_NAME, text, index) };
+  const lengthBeforeIndex = matchFrom(START_OF_NAME, text, index)?.[1]?.length ?? 0;
+  const start = index - lengthBeforeIndex;
+  const escapeLength = matchFrom(REST_OF_ESCAPE, text, start)?.[0].length ?? 0;
+  return { start: Math.min(start + escapeLength, index), end: indexFrom(END_OF_NAME, text, index) };
 }
 
+/** Parses what follows the name in the given span. Returns undefined if the name introduces no value. */
 function fieldAt(text: string, { start, end }: Span): Field | undefined {
   if (end - start > MAX_NAME_LENGTH) return undefined;
   const name = text.slice(start, end);
@@ -65,20 +79,23 @@ function fieldAt(text: string, { start, end }: Span): Field | undefined {
   if (nameQuote !== undefined) return { ...field, syntax: 'data' };
   if (/^(?:=|%3d)$/i.test(sign)) {
     if (matchFrom(IN_QUERY, text, start) === null) return { ...field, syntax: 'assignment' };
-    return { ...field, syntax: 'query', secrecy: field.secrecy !== 'none' || IS_QUERY_NAME.test(name) ? 'secret' : 'none' };
+    // In a query, even a doubtful name such as `key` counts as a secret.
+    const isSecretName = field.secrecy !== 'none' || IS_QUERY_NAME.test(name);
+    return { ...field, syntax: 'query', secrecy: isSecretName ? 'secret' : 'none' };
   }
   // `a:token:b` is a Redis key, and `a/token:7b` a model.
   const isPartOfId = sign === ':' && /[:/]/.test(text.charAt(start - 1));
   return isPartOfId ? undefined : { ...field, syntax: 'prose' };
 }
 
-/** In prose a word such as "expired" or "YES" may follow the name, and checks read such texts. */
+/** Whether a field's value is a secret. Prose has stricter rules, because checks must still read texts such as `token: expired`. */
 function isSecretIn({ name, secrecy, syntax }: Field, value: string): boolean {
   if (syntax !== 'prose') return isSecretValue(secrecy, value);
   if (isHarmless(value)) return false;
   const isEnglishWord = /^(?:token|secret|credential|cookie|authorization|pass)s?$/i.test(name);
   if (secrecy === 'possible' || isEnglishWord) return looksGenerated(value);
-  return value.length >= MIN_PASSWORD_LENGTH && !/^[A-Z]?[a-z]{1,15}$/.test(value);
+  const isPlainWord = /^[A-Z]?[a-z]{1,15}$/.test(value);
+  return value.length >= MIN_PASSWORD_LENGTH && !isPlainWord;
 }
 
 function unquotedValue(text: string, start: number, { syntax }: Field): Span {
@@ -87,17 +104,19 @@ function unquotedValue(text: string, start: number, { syntax }: Field): Span {
   return { start, end };
 }
 
-/** The value of a field, and whether it is a secret. Undefined if the field has no value that could be one. */
+/** Returns the span of a field's value, and whether it is a secret. Returns undefined if the field has no value that could be one. */
 function readValue(text: string, field: Field): (Span & { readonly isSecret: boolean }) | undefined {
   const { syntax, nameQuote, valueStart } = field;
   const opening = matchFrom(OPENING_QUOTE, text, valueStart);
   if (opening !== null) {
     const [whole, quote = ''] = opening;
     const start = valueStart + whole.length;
-    if (quote !== nameQuote && matchFrom(AFTER_STRING, text, start) !== null) return undefined;
+    const closesEnclosingString = quote !== nameQuote && matchFrom(AFTER_STRING, text, start) !== null;
+    if (closesEnclosingString) return undefined;
     const { end } = readQuotedText(text, start, quote);
     return { start, end, isSecret: isSecretIn(field, text.slice(start, end)) };
   }
+  // An unquoted value in JSON, such as a number or null, is no secret.
   if (syntax === 'data') return undefined;
   const scheme = matchFrom(SCHEME, text, valueStart)?.[0] ?? '';
   if (matchFrom(NOT_A_VALUE, text, valueStart + scheme.length) !== null) return undefined;
@@ -118,8 +137,11 @@ export function findNamedSecrets(text: string): Span[] {
     from = name.end;
     const field = fieldAt(text, name);
     if (field === undefined || field.secrecy === 'none') continue;
+    // The value may be a list or an object. A collection inside one that was already searched is not searched again.
     if (field.syntax !== 'query' && from >= endOfCollection) {
-      const collection = findInCollection(text, field.valueStart, field.nameQuote ?? "'", field.secrecy);
+      // After an unquoted name, the strings are assumed to have single quotes, as Python prints them.
+      const quote = field.nameQuote ?? "'";
+      const collection = findInCollection(text, field.valueStart, quote, field.secrecy);
       for (const span of collection?.secrets ?? []) spans.push(span);
       endOfCollection = collection?.end ?? endOfCollection;
       if (collection !== undefined) continue;

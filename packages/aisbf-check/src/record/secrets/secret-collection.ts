@@ -2,7 +2,10 @@ import { QUOTE, readQuotedText } from './quoted-text.js';
 import { isSecretValue, type Secrecy } from './secret-names.js';
 import { matchFrom, type Span } from './span.js';
 
-/** Checks read these fields. They are not redacted, because a provider or rotation may have a name such as `github-token` or `top-secret`. */
+/**
+ * The values of these fields are never redacted, because checks read them. They can occur under a name that suggests a secret, since a
+ * provider may be called `github-token` or `top-secret`.
+ */
 const DESCRIPTIVE_FIELDS = new Set([
   'id',
   'name',
@@ -23,6 +26,7 @@ const DESCRIPTIVE_FIELDS = new Set([
   'model',
 ]);
 
+/** Matches `[` or `{`, optional white space, and then a string or another collection. */
 const OPENING = new RegExp(String.raw`[[{](?:\s|\\{1,8}n){0,200}(?:[[{]|${QUOTE})`, 'y');
 const BRACKET_OR_QUOTE = new RegExp(String.raw`[[\]{}]|${QUOTE}`, 'g');
 const COLON = /\s{0,8}:/y;
@@ -30,7 +34,8 @@ const COLON = /\s{0,8}:/y;
 /**
  * Finds the secrets in a list or an object under a key-like name, such as `"api_keys": ["a", "b"]`.
  *
- * @param quote how its strings are quoted; any other quote belongs to an enclosing string and ends the search
+ * @param quote the quote around the collection's strings; any other quote belongs to an enclosing string and ends the search
+ * @param secrecy whether the collection's name certainly or only possibly means a secret
  * @returns undefined if no such collection begins at `start`
  */
 export function findInCollection(
@@ -55,12 +60,13 @@ export function findInCollection(
       continue;
     }
     if (found !== quote) break;
-    const string = readQuotedText(text, position, quote);
-    const content = text.slice(string.start, string.end);
-    position = string.end + (string.isClosed ? quote.length : 0);
-    if (string.isClosed && matchFrom(COLON, text, position) !== null) fieldName = content;
-    else if (!DESCRIPTIVE_FIELDS.has(fieldName) && isSecretValue(secrecy, content)) secrets.push(string);
-    if (!string.isClosed) break;
+    const quoted = readQuotedText(text, position, quote);
+    const content = text.slice(quoted.start, quoted.end);
+    position = quoted.end + (quoted.isClosed ? quote.length : 0);
+    const isFieldName = quoted.isClosed && matchFrom(COLON, text, position) !== null;
+    if (isFieldName) fieldName = content;
+    else if (!DESCRIPTIVE_FIELDS.has(fieldName) && isSecretValue(secrecy, content)) secrets.push(quoted);
+    if (!quoted.isClosed) break;
   } while (depth > 0);
   return { secrets, end: position };
 }

@@ -1,11 +1,11 @@
 import { PLACEHOLDER } from './span.js';
 
-/** What a name says of its value: `api_key` holds a secret, `key` and `token_backup` may hold one, `max_tokens` holds none. */
+/** Whether a field's name suggests a secret: `api_key` holds one, `key` and `token_backup` may hold one, and `max_tokens` holds none. */
 export type Secrecy = 'secret' | 'possible' | 'none';
 
 /**
- * Source of a regular expression that matches a part of every name whose secrecy is not `none`. It skips the token counts that every completion
- * has, which saves most of the time spent on one.
+ * The source of a regular expression for the words that occur in the names of secrets. It excludes token counts such as `max_tokens`,
+ * which occur in every chat completion. Examining them would take most of the time that redacting a completion needs.
  */
 export const SECRET_WORDS =
   'key|token(?<!(?:max|total|prompt|completion)_token(?=s))|secret|pass|pwd|auth|credential|cookie|signature|bearer|jwt';
@@ -13,10 +13,12 @@ export const SECRET_WORDS =
 const HAS_SECRET_WORD = new RegExp(SECRET_WORDS, 'i');
 
 const KINDS_OF_KEY = 'api|access|secret|private|auth|encryption|signing|subscription|license|master|session|client|account|app';
-const SECRET = new RegExp(
+/** Matches a name that ends with a word for a secret, optionally plural or numbered: `password`, `api_keys`, `token_2`. */
+const SECRET_NAME = new RegExp(
   `(?:password|passwd|passphrase|(?:^|_)pass|pwd|secret|token|credential|authorization|cookie|bearer|jwt|(?:${KINDS_OF_KEY})_?key)s?(?:_?\\d+)?$`,
 );
-const POSSIBLE = /(?:^|_)(?:(?:api)?keys?|token|secret|password|auth|credentials?|signature)(?:_|$)/;
+/** Matches a name that has such a word anywhere, as in `token_backup`. */
+const POSSIBLE_SECRET_NAME = /(?:^|_)(?:(?:api)?keys?|token|secret|password|auth|credentials?|signature)(?:_|$)/;
 
 /** Tokens of a language model, and counts of them. */
 const MODEL_TOKENS = /(?:^|_)(?:bos|eos|pad|unk|stop|per|first)_token$|(?<!(?:api|auth|access|refresh|bearer)_?)tokens$/;
@@ -25,14 +27,15 @@ const LOOKUP_KEY = /(?:^|_)(?:cache|redis|public|idempotency|sort|partition|fore
 /** Facts about a secret, such as `token_url` or `api_key_required`. */
 const ABOUT_A_SECRET = /_(?:id|name|type|url|uri|endpoint|file|path|prefix|scope|at|expires|expiry|required|usage|count|limit|method)$/;
 
+/** Classifies the name of a field, header or column, in any letter case. */
 export function secrecyOf(name: string): Secrecy {
   if (!HAS_SECRET_WORD.test(name)) return 'none';
   const snakeCase = name.replace(/(?<=[a-z\d])(?=[A-Z])|[-. ]/g, '_').toLowerCase();
   // `tokens` is a list of API tokens in a node's configuration, and a count elsewhere.
   if (snakeCase === 'tokens') return 'possible';
   if (MODEL_TOKENS.test(snakeCase) || LOOKUP_KEY.test(snakeCase) || ABOUT_A_SECRET.test(snakeCase)) return 'none';
-  if (SECRET.test(snakeCase)) return 'secret';
-  return POSSIBLE.test(snakeCase) ? 'possible' : 'none';
+  if (SECRET_NAME.test(snakeCase)) return 'secret';
+  return POSSIBLE_SECRET_NAME.test(snakeCase) ? 'possible' : 'none';
 }
 
 /** A value without spaces that is longer than this counts as generated, whatever its characters. */

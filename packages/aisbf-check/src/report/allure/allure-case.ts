@@ -14,6 +14,12 @@ import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responseAttachments } from './responses.js';
 
+/*
+ * Converts test cases to results for the Allure report tool. A `JudgedCase` has the test case's definition (`cell`), its result
+ * (`verdict`), and the components that its requests involved (`factors`). In a definition, `entry` says whether requests go through the
+ * load balancer, and `part` distinguishes several test cases of one check on the same target.
+ */
+
 export interface AllureLabel {
   readonly name: string;
   readonly value: string;
@@ -35,7 +41,7 @@ export interface AllureCase {
   readonly titlePath: readonly string[];
   readonly description: string;
   readonly labels: readonly AllureLabel[];
-  /** Allure must exclude all parameters when it matches a test with its history, which uses `historyId` alone. */
+  /** These are for display only. Allure must match a test with its history by `historyId` alone. */
   readonly parameters: readonly AllureLabel[];
   /** When the request that decided the result started and ended, in milliseconds since the epoch. */
   readonly start: number;
@@ -61,9 +67,12 @@ const ALLURE_STATUS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, Al
 const ALLURE_SEVERITY: Readonly<Record<Severity, string>> = { critical: 'critical', error: 'normal', warning: 'minor' };
 
 const nonEmptyLabels = (pairs: readonly (readonly [string, string | undefined])[]): readonly AllureLabel[] =>
-  pairs.flatMap(([name, value]) => (value === undefined || value === '' ? [] : [{ name, value }]));
+  pairs.map(([name, value = '']) => ({ name, value })).filter(({ value }) => value !== '');
 
-const targetNameOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? 'balancer' : (cell.node ?? 'cluster'));
+function targetNameOf({ cell }: JudgedCase): string {
+  if (cell.entry === 'balancer') return 'balancer';
+  return cell.node ?? 'cluster';
+}
 
 function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
   return nonEmptyLabels([
@@ -102,8 +111,11 @@ function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
 }
 
 /** Returns the start and end of the request that decided the result. A test case without a request gets the start of the run. */
-function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
-  const decisive = verdict.evidence.flatMap((key) => seen.get(key) ?? [])[0];
+function timeSpanOf(
+  { verdict }: JudgedCase,
+  { seen: observationsByKey, record }: RunView,
+): { readonly start: number; readonly stop: number } {
+  const decisive = verdict.evidence.map((key) => observationsByKey.get(key)).find((observation) => observation !== undefined);
   const start = Date.parse(decisive?.at ?? record.started.at);
   return { start, stop: start + Math.round(decisive?.durationMs ?? 0) };
 }
@@ -116,26 +128,26 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
   return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
 }
 
-/** Adapts a result for the test of a spec. It is named and grouped as in the spec file, and its duration covers all its steps. */
-function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
+/** Adapts a result for a spec, which is a test that a user wrote. It is named and grouped as in the spec file, and lasts for all its steps. */
+function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
   const labels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
   const { latencyMs } = specDataOf(judged.verdict);
   return {
-    ...general,
+    ...baseResult,
     name: specTestName(judged.cell),
     ...(failure === undefined ? {} : { trace: failureText(failure) }),
     titlePath: [view.record.started.cluster.name, spec.file, spec.name],
     labels: [
-      ...general.labels.filter(({ name }) => !(name in labels)),
+      ...baseResult.labels.filter(({ name }) => !(name in labels)),
       ...nonEmptyLabels([...Object.entries(labels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
     ],
     parameters: [
-      ...general.parameters.filter(({ name }) => name !== 'part'),
+      ...baseResult.parameters.filter(({ name }) => name !== 'part'),
       { name: 'file', value: failure?.file ?? spec.file },
       { name: 'line', value: String((failure?.at ?? spec.at).line) },
     ],
-    stop: latencyMs === undefined ? general.stop : general.start + Math.round(latencyMs),
+    stop: latencyMs === undefined ? baseResult.stop : baseResult.start + Math.round(latencyMs),
   };
 }
 
@@ -143,11 +155,11 @@ function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: R
 export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
   if (verdict.status === 'not-applicable') return undefined;
-  const check = checks.find((one) => one.id === cell.check);
+  const check = checks.find((candidate) => candidate.id === cell.check);
   const findings = causes.get(id) ?? [];
   const cluster = view.record.started.cluster.name;
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
-  const general: AllureCase = {
+  const baseResult: AllureCase = {
     name: nameOf(judged, check),
     status: ALLURE_STATUS[verdict.status],
     ...(verdict.status === 'pass' ? {} : { message: verdict.reason }),
@@ -162,7 +174,7 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
     ...timeSpanOf(judged, view),
   };
   const spec = specOf(judged, view);
-  return spec === undefined ? general : asSpecTest(general, judged, spec, view);
+  return spec === undefined ? baseResult : asSpecTest(baseResult, judged, spec, view);
 }
 
 /** The column at which the text of a finding is wrapped. */
@@ -172,11 +184,12 @@ const TEXT_WIDTH = 100;
 export function allureAttachments(judged: JudgedCase, { view, causes, record }: AllureInput): readonly AllureAttachment[] {
   const findings = causes.get(judged.id) ?? [];
   const command = repeatCommand(judged, view);
+  const plainStyle = styleOf(/* color */ false);
   return [
     ...findings.map((finding) => ({
       name: `finding: ${finding.title}`,
       type: 'text/plain',
-      content: terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record })),
+      content: terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record })),
     })),
     ...(command === undefined ? [] : [{ name: 'repeat it', type: 'text/plain', content: `${command}\n` }]),
     ...responseAttachments(judged, view),

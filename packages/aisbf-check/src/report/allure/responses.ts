@@ -3,6 +3,8 @@ import { parseJson } from '../../model/json-text.js';
 import type { Observation, Outcome, Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
+// Turns the recorded requests of a test case into JSON attachments for an Allure report.
+
 export interface AllureAttachment {
   readonly name: string;
   readonly type: string;
@@ -22,10 +24,11 @@ const truncate = (text: string): string =>
 function targetText(request: ProbeRequest): string {
   if (request.kind === 'sql') return 'MySQL';
   if (request.kind === 'redis') return 'Redis';
-  // A bracket and a convergence are probes that consist of several requests.
+  // These probes consist of several requests: a bracket reads MySQL or Redis around a request, and a convergence polls the nodes.
   if (request.kind === 'bracket') return 'the stores, before and after';
   if (request.kind === 'convergence') return 'all nodes, after each change';
   if (request.to.kind === 'balancer') return 'the balancer';
+  // A neighbour is another environment, such as staging.
   return request.to.kind === 'node' ? request.to.id : `neighbour ${request.to.name}`;
 }
 
@@ -63,12 +66,14 @@ function bodyOf(body: string): unknown {
   }
 }
 
-const responseView = (response: Response): unknown => (response.kind === 'http' ? { ...response, body: bodyOf(response.body) } : response);
+const withParsedBody = (response: Response): unknown =>
+  response.kind === 'http' ? { ...response, body: bodyOf(response.body) } : response;
 
-function observationView({ question: request, outcome, attempt, at, durationMs }: Observation): unknown {
+/** Returns the content of an attachment. It keeps the field names of the run record, where `question` is the request. */
+function attachmentContent({ question: request, outcome, attempt, at, durationMs }: Observation): unknown {
   return {
     question: request,
-    outcome: outcome.kind === 'answered' ? { kind: outcome.kind, answer: responseView(outcome.answer) } : outcome,
+    outcome: outcome.kind === 'answered' ? { kind: outcome.kind, answer: withParsedBody(outcome.answer) } : outcome,
     attempt,
     at,
     durationMs,
@@ -80,12 +85,13 @@ function toAttachment(observation: Observation): AllureAttachment {
   return {
     name: `${operationText(request)} of ${targetText(request)}: ${outcomeText(outcome)}`,
     type: 'application/json',
-    content: JSON.stringify(observationView(observation), null, 2),
+    content: JSON.stringify(attachmentContent(observation), null, 2),
   };
 }
 
 /** Returns the recorded responses of a test case as attachments: only the deciding one if it passed, and otherwise the first few. */
-export function responseAttachments({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
-  const observations = verdict.evidence.flatMap((key) => seen.get(key) ?? []);
-  return observations.slice(0, verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES).map(toAttachment);
+export function responseAttachments({ verdict: result }: JudgedCase, { seen: observationsByKey }: RunView): readonly AllureAttachment[] {
+  const observations = result.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
+  const maxAttachments = result.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
+  return observations.slice(0, maxAttachments).map(toAttachment);
 }

@@ -19,10 +19,11 @@ const TEXT_WIDTH = 100;
 /** Reports the findings as errors of the run, which Allure shows above the test cases. Attaches the text report and the JSON document. */
 export function allureRun(view: RunView, document: Document): AllureRun {
   const unwaived = document.findings.filter(({ waived }) => waived === null);
+  const plainStyle = styleOf(/* color */ false);
   return {
     errors: unwaived.map((finding) => ({
       message: `${finding.severity.toUpperCase()}: ${finding.title} (${evidenceWords(finding)})`,
-      trace: terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record: document.record })),
+      trace: terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record: document.record })),
     })),
     attachments: [
       { name: 'diagnosis', type: 'text/plain', content: renderTerminal(view, document, { color: false, width: TEXT_WIDTH }) },
@@ -33,7 +34,8 @@ export function allureRun(view: RunView, document: Document): AllureRun {
 
 /** Returns the key-value pairs that Allure shows in its Environment section. */
 export function allureEnvironment(view: RunView, document: Document): Readonly<Record<string, string>> {
-  const { started, decided } = view.record;
+  const { started, decided: contractDecision } = view.record;
+  const release = contractDecision?.release ?? '';
   const causes = document.findings.filter(({ waived }) => waived === null).map(({ title }) => title);
   return {
     verdict: `${document.verdict}, exit code ${document.exitCode}`,
@@ -42,7 +44,7 @@ export function allureEnvironment(view: RunView, document: Document): Readonly<R
     environment: started.cluster.environment,
     nodes: started.cluster.nodes.map(({ id }) => id).join(', '),
     contract: document.contract,
-    ...(decided === undefined || decided.release === '' ? {} : { release: decided.release }),
+    ...(release === '' ? {} : { release }),
     allowed: started.cluster.allow.length === 0 ? 'reading only' : started.cluster.allow.join(', '),
     seed: started.seed,
     'aisbf-check': started.tool,

@@ -3,14 +3,16 @@ import type { Document } from '../document.js';
 import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
 import { acceptInstruction, comparisonRows, comparisonTitle } from './comparison-rows.js';
 
-/** Renders the result of `gate --against` as a Markdown table, followed by the YAML lines that would accept the differences. */
+/**
+ * Renders the result of `gate --against`, which compares two clusters, as a Markdown table. The table is followed by the YAML lines with
+ * which the user can accept the differences in the cluster file.
+ */
 export function renderComparisonMarkdown(view: RunView, { comparison }: Document): string {
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison).map(({ label, text }) => markdownRow([label, markdownText(text)]));
   const { acceptLines } = comparison;
-  return [
-    `### ${markdownText(comparisonTitle(comparison))}`,
-    [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
-    ...(acceptLines.length === 0 ? [] : [markdownText(acceptInstruction(view.ctx.cluster)), markdownCode(acceptLines.join('\n'), 'yaml')]),
-  ].join('\n\n');
+  const emptyHeader = [markdownRow(['', '']), markdownRow(['---', '---'])];
+  const blocks = [`### ${markdownText(comparisonTitle(comparison))}`, [...emptyHeader, ...rows].join('\n')];
+  if (acceptLines.length > 0) blocks.push(markdownText(acceptInstruction(view.ctx.cluster)), markdownCode(acceptLines.join('\n'), 'yaml'));
+  return blocks.join('\n\n');
 }

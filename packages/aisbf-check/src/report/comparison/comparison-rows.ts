@@ -8,6 +8,7 @@ import { plural } from '../words.js';
 
 /** One labelled line in the report of `gate --against`, which compares a cluster with a reference cluster. */
 export interface ComparisonRow {
+  /** `shared` is a database or Redis that both clusters use. `unused` is an accepted difference that no longer occurs. */
   readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not compared' | 'unused' | 'note';
   readonly text: string;
 }
@@ -19,13 +20,15 @@ function outcomeText(comparison: Comparison): string {
   const unaccepted = unacceptedIn(comparison).length;
   if (differences.length > 0)
     return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
+  // A topic is an area of the configuration, such as providers or users.
   if (equal.length === 0) return 'no topic could be compared in full';
   return notCompared.length === 0 ? 'no difference' : 'no difference in what was compared';
 }
 
 export function comparisonTitle(comparison: Comparison): string {
   const { source, readAt } = comparison;
-  return oneLine(`Compared with ${source} as of ${readAt.slice(0, 16).replace('T', ' ')} UTC: ${outcomeText(comparison)}`);
+  const dateAndMinute = readAt.slice(0, 'YYYY-MM-DDTHH:MM'.length).replace('T', ' ');
+  return oneLine(`Compared with ${source} as of ${dateAndMinute} UTC: ${outcomeText(comparison)}`);
 }
 
 /** Returns the rows that every report format shows for a comparison, failures first. */

@@ -6,6 +6,7 @@ import { wrap } from '../wrap.js';
 import { acceptInstruction, comparisonRows, comparisonTitle } from './comparison-rows.js';
 
 const LABEL_WIDTH = 13;
+const INDENT = '  ';
 
 interface TerminalReport {
   readonly view: RunView;
@@ -16,14 +17,16 @@ interface TerminalReport {
 
 /** Renders the result of `gate --against` for a terminal. The YAML lines that accept the differences are neither indented nor wrapped, so they can be pasted. */
 export function renderComparison({ view, document: { comparison }, style, width }: TerminalReport): string {
+  const wrapUnindented = (text: string): string => wrap(text, width, 0);
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison);
   // If there are only a few differences, the finding above this section already lists them all.
-  const isInFinding = rows.filter(({ label }) => label === 'differs').length <= MAX_FACTS;
-  const lines = rows
-    .filter(({ label }) => label !== 'differs' || !isInFinding)
-    .map(({ label, text }) => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`);
+  const findingListsAll = rows.filter(({ label }) => label === 'differs').length <= MAX_FACTS;
+  const shownRows = findingListsAll ? rows.filter(({ label }) => label !== 'differs') : rows;
+  const lines = shownRows.map(
+    ({ label, text }) => `${INDENT}${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, INDENT.length + LABEL_WIDTH)}`,
+  );
   const { acceptLines } = comparison;
-  const acceptSection = acceptLines.length === 0 ? [] : ['', wrap(acceptInstruction(view.ctx.cluster), width, 0), '', ...acceptLines];
-  return [style.bold(wrap(comparisonTitle(comparison), width, 0)), ...lines, ...acceptSection].join('\n');
+  const acceptSection = acceptLines.length === 0 ? [] : ['', wrapUnindented(acceptInstruction(view.ctx.cluster)), '', ...acceptLines];
+  return [style.bold(wrapUnindented(comparisonTitle(comparison))), ...lines, ...acceptSection].join('\n');
 }

@@ -4,7 +4,7 @@ import { acceptInstruction, comparisonRows, comparisonTitle } from '../compariso
 import type { Document } from '../document.js';
 import { type Markup, NOTHING } from './markup.js';
 
-/** Renders the result of `gate --against` as HTML: its rows, and the YAML lines that would accept the differences. */
+/** Renders the comparison of two clusters (`gate --against`) as HTML: its rows, and the YAML lines that would accept the differences. */
 export function comparisonSection(view: RunView, { comparison }: Document): Markup {
   if (comparison === undefined) return NOTHING;
   const rows = comparisonRows(comparison).map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`);

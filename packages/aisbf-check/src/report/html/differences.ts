@@ -3,21 +3,34 @@ import { failedWith, text, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { type Markup, NOTHING } from './markup.js';
 
+function cssClassOf(line: string): string {
+  if (line.startsWith('-')) return 'fail';
+  if (line.startsWith('+')) return 'added';
+  // The class of inconclusive results is reused for its amber colour.
+  return 'unknown';
+}
+
 /** Colours one line of a diff by its prefix: `-` for missing, `+` for added and `~` for changed. */
 function diffLine(line: string): Markup {
-  const cssClass = line.startsWith('-') ? 'fail' : line.startsWith('+') ? 'added' : 'unknown';
+  const cssClass = cssClassOf(line);
   return html`<span class="${cssClass}">${line}</span>
 `;
 }
 
 function rowOf(testCase: JudgedCase): Markup {
-  const others = texts(testCase, 'majorityNodes').join(', ');
-  return html`<tr><th scope="row">${testCase.cell.node}</th><td>${text(testCase, 'item')}</td><td>${others === '' ? 'the declared value' : others}</td><td><pre>${texts(testCase, 'diff').map(diffLine)}</pre></td></tr>`;
+  // `text` and `texts` read a string and a list of strings from the data of the test case's result.
+  const item = text(testCase, 'item');
+  const majorityNodes = texts(testCase, 'majorityNodes').join(', ');
+  const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;
+  const diff = texts(testCase, 'diff').map(diffLine);
+  const { node } = testCase.cell;
+  return html`<tr><th scope="row">${node}</th><td>${item}</td><td>${comparedWith}</td><td><pre>${diff}</pre></td></tr>`;
 }
 
-/** Renders a table of the items in which a node differs from the majority of nodes, or from the declared value. */
+/** Renders a table of the configuration items in which a node differs from the majority of nodes, or from the cluster file's value. */
 export function differencesOf(view: RunView): Markup {
-  const cases = view.cells.filter((testCase) => failedWith(testCase, 'differs', 'not-as-declared') && texts(testCase, 'diff').length > 0);
+  const { cells: testCases } = view;
+  const cases = testCases.filter((testCase) => failedWith(testCase, 'differs', 'not-as-declared') && texts(testCase, 'diff').length > 0);
   if (cases.length === 0) return NOTHING;
   return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree"><table><thead><tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col"><span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span></th></tr></thead><tbody>${cases.map(rowOf)}</tbody></table></div>`;
 }

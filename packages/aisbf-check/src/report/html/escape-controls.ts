@@ -2,8 +2,8 @@
 const CONTROLS = /(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu;
 
 /**
- * Writes control characters and bidirectional marks as `\u202e`. A browser would hide them, or reorder the text around them, so a node could make
- * a report read differently from what it says. Character references would have the same effect.
+ * Replaces control characters and bidirectional marks with visible escapes such as `\u202e`. A browser would hide these characters or
+ * reorder the text around them, so a node's response could falsify the report. HTML character references would not prevent that.
  */
 export const escapeControls = (page: string): string =>
   page.replace(CONTROLS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);

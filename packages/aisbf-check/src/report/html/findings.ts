@@ -5,28 +5,31 @@ import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand, waive
 import { alternativeWords, FIX_WORDS, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
-type Field = readonly [string, string | Markup];
+type Field = readonly [label: string, content: string | Markup];
 
+const paragraphs = (lines: readonly string[]): Markup => html`${lines.map((line) => html`<p>${line}</p>`)}`;
+
+/** Returns the labelled fields that a finding has. `record` is the path of the run record, which the `reproduce` command needs. */
 function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
   const reproduce = reproduceCommand(finding, record);
   const fields: readonly (Field | undefined)[] = [
-    ['evidence', html`${evidenceLines(finding).map((line) => html`<p>${line}</p>`)}`],
-    finding.specs && ['specs', html`${explainedSpecLines(finding).map((line) => html`<p>${line}</p>`)}`],
-    finding.changes && ['changed', html`${changeLines(finding.changes).map((line) => html`<p>${line}</p>`)}`],
+    ['evidence', paragraphs(evidenceLines(finding))],
+    finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
+    finding.changes && ['changed', paragraphs(changeLines(finding.changes))],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],
     fix === null ? undefined : ['fix', FIX_WORDS[fix]],
     alternativeWords(finding) === '' ? undefined : ['alternative', alternativeWords(finding)],
-    finding.likely && ['likely', html`${likelyLines(finding).map((line) => html`<p>${line}</p>`)}`],
+    finding.likely && ['likely', paragraphs(likelyLines(finding))],
     ['first check', firstCheck],
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
     reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
     waived === null ? undefined : ['waived', waivedText(waived)],
   ];
-  return fields.flatMap((field) => (field === undefined ? [] : [field]));
+  return fields.filter((field) => field !== undefined);
 }
 
 /** Renders one finding as HTML: its severity and title, followed by its evidence, first check and commands. */

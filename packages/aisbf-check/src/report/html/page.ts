@@ -24,11 +24,13 @@ import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
+// Assembles the HTML report. Wherever it is a parameter, `all` is the option `--all`, which turns off grouping and truncation.
+
 /** Renders the table of results by check and node, with the worst rows first. */
 function gridTable(view: RunView): Markup {
   const { columns, rows } = gridOf(view);
   const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
-  const sorted = worstFirst(rows, ({ marks }) => marks.flatMap((mark) => mark?.status ?? []));
+  const sorted = worstFirst(rows, ({ marks }) => marks.filter((mark) => mark !== undefined).map(({ status }) => status));
   const body = sorted.map(({ check, marks }) => {
     const fields = marks.map((mark) => html`<td class="${mark?.status ?? ''}">${mark?.text ?? ''}</td>`);
     return html`<tr><th scope="row">${check}</th>${fields}</tr>`;
@@ -38,30 +40,37 @@ function gridTable(view: RunView): Markup {
 
 /** Renders the failed and inconclusive test cases in groups of similar ones. Each group shows the command that repeats its first test case. */
 function failedTestCases(view: RunView, all: boolean): Markup {
-  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
+  const { cells: testCases } = view;
+  // Specs, which are the user's own tests, have a section of their own.
+  const cases = testCases.filter((testCase) => !isSpecCase(testCase));
   const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
   if (unsuccessful.length === 0) return NOTHING;
-  const groups = groupSimilarCases(unsuccessful, all).map(({ first, cells }) => {
+  const groups = groupSimilarCases(unsuccessful, all).map(({ first, cells: members }) => {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
-    const more = cells.length === 1 ? NOTHING : html`<p class="dim">${cells.map(({ id }) => id).join(', ')}</p>`;
-    return html`<details><summary><span class="${status}">${MARKS[status]} ${status}</span> <code>${first.id}</code>${cells.length === 1 ? '' : ` and ${cells.length - 1} more like it`}: ${reason}</summary>${command === undefined ? NOTHING : html`<pre>${command}</pre>`}${more}</details>`;
+    const moreText = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
+    const summary = html`<summary><span class="${status}">${MARKS[status]} ${status}</span> <code>${first.id}</code>${moreText}: ${reason}</summary>`;
+    const commandBlock = command === undefined ? NOTHING : html`<pre>${command}</pre>`;
+    const memberIds = members.length === 1 ? NOTHING : html`<p class="dim">${members.map(({ id }) => id).join(', ')}</p>`;
+    return html`<details>${summary}${commandBlock}${memberIds}</details>`;
   });
   return html`<h2>${plural(unsuccessful.length, 'test case')} failed or inconclusive</h2>${groups}`;
 }
 
-const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], readonly [label: string, cssClass: string]>> = {
-  pass: ['passed', 'pass'],
-  warn: ['warnings only', 'warning'],
-  fail: ['failed', 'fail'],
-  unknown: ['inconclusive', 'unknown'],
+const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], { readonly label: string; readonly cssClass: string }>> = {
+  pass: { label: 'passed', cssClass: 'pass' },
+  warn: { label: 'warnings only', cssClass: 'warning' },
+  fail: { label: 'failed', cssClass: 'fail' },
+  unknown: { label: 'inconclusive', cssClass: 'unknown' },
 };
 
 function renderHeader({ view, document }: Assessment): Markup {
-  const [label, cssClass] = VERDICT_DISPLAY[document.verdict];
+  const { label, cssClass } = VERDICT_DISPLAY[document.verdict];
   const { started, decided, ended } = view.record;
   const spent = spentBy(view.record);
-  const text = `${singleNodeText(view)} ${truncationOf(view) ?? headlineOf(document)?.text ?? ''}`.trim();
+  // If the run was killed, a notice about its truncated record replaces the headline.
+  const headline = truncationOf(view) ?? headlineOf(document)?.text;
+  const text = `${singleNodeText(view)} ${headline ?? ''}`.trim();
   const facts = [
     started.at,
     plural(started.cluster.nodes.length, 'node'),
@@ -74,13 +83,13 @@ function renderHeader({ view, document }: Assessment): Markup {
   return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${text === '' ? NOTHING : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
-/** Renders the report as one self-contained HTML page. */
+/** Renders the report as one self-contained HTML page. `sections` is extra HTML from the caller, which is inserted unescaped. */
 async function renderPage(assessment: Assessment, all: boolean, sections: readonly string[]): Promise<string> {
   const { view, document } = assessment;
   const unwaived = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);
   const page = await html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict].label}</title><style>${raw(STYLE)}</style></head>
 <body>${renderHeader(assessment)}
 <main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record))}
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}

@@ -17,12 +17,15 @@ import { MARKS, plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import { type Markup, NOTHING } from './markup.js';
 
+// Renders the specs section of the HTML report. A spec is a test that a user wrote. It runs once for each target and identity.
+
 const MAX_ROWS = 500;
 /** Further failures are collapsed, so that the list of specs is not pushed far down the page. */
 const MAX_OPEN_FAILURES = 5;
 const MAX_FAILURES = 100;
 
 function testItem(test: SpecTestSummary): Markup {
+  // The convergence time is how long the nodes took to show a change.
   const details = [latencyText([test]), convergenceText([test]), test.status === 'pass' ? '' : test.reason].filter(Boolean);
   return html`<li><span class="${test.status}">${STATUS_WORDS[test.status]}</span> ${targetText(test)} <span class="dim">${details.join(' · ')}</span></li>`;
 }
@@ -35,23 +38,28 @@ function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
 }
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
-  const { position, targets, frame, fields, command } = failureDetails(failure, view);
+  const { position, targets, frame: codeExcerpt, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.verdict;
-  const source = frame === undefined ? NOTHING : html`<pre class="frame" tabindex="0">${frame}</pre>`;
+  const source = codeExcerpt === undefined ? NOTHING : html`<pre class="frame" tabindex="0">${codeExcerpt}</pre>`;
   const repeat = command === undefined ? NOTHING : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
-  return html`<details ${isOpen ? 'open' : ''}><summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary><dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`)}${repeat}</dl></details>`;
+  const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;
+  const fieldRows = fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`);
+  return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${repeat}</dl></details>`;
 }
 
-/** Renders the failures of specs, followed by a table of all specs in which each row expands to its tests. */
+/** Renders the failures of specs, followed by a table of all specs in which each row expands to its tests. `all` lifts the size limits. */
 export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
   if (specs === undefined) return NOTHING;
-  const { rows, rest } = specRows(specs, all ? specs.length : MAX_ROWS);
+  const { rows, rest: hiddenRowsText } = specRows(specs, all ? specs.length : MAX_ROWS);
   const failures = specFailures(view, all);
   const shown = all ? failures : failures.slice(0, MAX_FAILURES);
   const note = (text: string): Markup => (text === '' ? NOTHING : html`<p>${text}</p>`);
-  // A failed run has no headline that would count the skipped specs.
-  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(verdict === 'fail' ? lackingPermissionText(specs) : '')}
+  // The report's headline usually counts the specs that lacked a permission. A failed run has no headline, so they are counted here.
+  const skippedText = verdict === 'fail' ? lackingPermissionText(specs) : '';
+  const hiddenFailureCount = failures.length - shown.length;
+  const hiddenFailuresText = hiddenFailureCount === 0 ? '' : `… and ${plural(hiddenFailureCount, 'more failure')} of specs`;
+  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
-${note(shown.length === failures.length ? '' : `… and ${plural(failures.length - shown.length, 'more failure')} of specs`)}
-<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(rest)}`;
+${note(hiddenFailuresText)}
+<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(hiddenRowsText)}`;
 }

@@ -11,12 +11,19 @@ const VIEW_BOX_WIDTH = 1_000;
 /** A row holds its name, and its bars below the name. */
 const ROW_HEIGHT_PX = 32;
 const BAR_HEIGHT_PX = 12;
+/** Even the fastest request gets a visible bar. The width is in SVG units. */
+const MIN_BAR_WIDTH = 3;
+const ROW_NAME_BASELINE_PX = 15;
+/** The axis labels are drawn in a strip below the rows. */
+const AXIS_HEIGHT_PX = 24;
+const AXIS_LABEL_BASELINE_PX = 16;
 /** The most bars in a row that get a tooltip. The others are merged into one path per state, so that a page with 100 nodes stays small. */
 const MAX_TOOLTIPS_PER_ROW = 40;
 
-const MEANINGS: Readonly<Record<Span['state'], string>> = { pass: 'response', unknown: 'server error (HTTP 5xx)', fail: 'no response' };
+/** The legend of the bars. A span is one request, and its state is also the CSS class that colours it. */
+const STATE_LABELS: Readonly<Record<Span['state'], string>> = { pass: 'response', unknown: 'server error (HTTP 5xx)', fail: 'no response' };
 
-/** Returns the interval between axis ticks, chosen so that there are at most 5 intervals. */
+/** Returns the shortest interval between axis ticks that gives at most 5 intervals, or 10 minutes for a very long run. */
 function tickIntervalMs(totalMs: number): number {
   const steps = [100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000];
   return steps.find((step) => totalMs / step <= 5) ?? 600_000;
@@ -24,7 +31,8 @@ function tickIntervalMs(totalMs: number): number {
 
 function renderBars({ spans }: TimelineRow, rowIndex: number, xOf: (ms: number) => number): Markup {
   const top = (rowIndex + 1) * ROW_HEIGHT_PX - BAR_HEIGHT_PX - 1;
-  const widthOf = ({ fromMs, toMs }: Span): string => Math.max(3, xOf(toMs) - xOf(fromMs)).toFixed(1);
+  const widthOf = ({ fromMs, toMs }: Span): string => Math.max(MIN_BAR_WIDTH, xOf(toMs) - xOf(fromMs)).toFixed(1);
+  // This is the SVG path of a rectangle.
   const shape = (span: Span): string => `M${xOf(span.fromMs).toFixed(1)} ${top}h${widthOf(span)}v${BAR_HEIGHT_PX}h-${widthOf(span)}z`;
   const tooltipSpans = spans.filter(({ state }) => state !== 'pass').slice(0, MAX_TOOLTIPS_PER_ROW);
   const hasTooltip = new Set(tooltipSpans);
@@ -45,15 +53,18 @@ export function timelinePicture(view: RunView): Markup {
   // `Math.max(...)` would exceed the limit on arguments in a large run.
   const totalMs = rows.flatMap(({ spans }) => spans).reduce((latest, { toMs }) => Math.max(latest, toMs), 1);
   if (rows.length === 0) return NOTHING;
-  const xOf = (ms: number): number => (ms / totalMs) * (VIEW_BOX_WIDTH - 3);
+  const xOf = (ms: number): number => (ms / totalMs) * (VIEW_BOX_WIDTH - MIN_BAR_WIDTH);
   const height = rows.length * ROW_HEIGHT_PX;
   const tick = tickIntervalMs(totalMs);
   const ticks = Array.from({ length: Math.floor(totalMs / tick) + 1 }, (_, nth) => nth * tick);
   const marks = ticks.map((ms) => {
     const x = `${((100 * xOf(ms)) / VIEW_BOX_WIDTH).toFixed(1)}%`;
-    return html`<line x1="${x}" x2="${x}" y1="0" y2="${height}"/><text x="${x}" y="${height + 16}" text-anchor="${ms === 0 ? 'start' : 'end'}">${ms / 1_000} s</text>`;
+    return html`<line x1="${x}" x2="${x}" y1="0" y2="${height}"/><text x="${x}" y="${height + AXIS_LABEL_BASELINE_PX}" text-anchor="${ms === 0 ? 'start' : 'end'}">${ms / 1_000} s</text>`;
   });
-  const names = rows.map(({ place }, index) => html`<text x="4" y="${index * ROW_HEIGHT_PX + 15}">${place}</text>`);
+  const names = rows.map(
+    ({ place: rowName }, index) => html`<text x="4" y="${index * ROW_HEIGHT_PX + ROW_NAME_BASELINE_PX}">${rowName}</text>`,
+  );
   const bars = html`<svg viewBox="0 0 ${VIEW_BOX_WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, index) => renderBars(row, index, xOf))}</svg>`;
-  return html`<h2>Timeline</h2><svg class="timeline" height="${height + 24}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${marks}${names}${bars}</svg>${colourLegend(MEANINGS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
+  const chart = html`<svg class="timeline" height="${height + AXIS_HEIGHT_PX}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${marks}${names}${bars}</svg>`;
+  return html`<h2>Timeline</h2>${chart}${colourLegend(STATE_LABELS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
 }

@@ -1,4 +1,4 @@
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 
 /** How the response to one probe was used in the evaluation. */
 export interface ProbeUsage {
@@ -10,18 +10,23 @@ export interface ProbeUsage {
 
 const isFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
-/** Maps the key of each probe that is evidence for a test case to its usage. The first evidence of a test case is the one that decided it. */
-export function probeUsageByKey(cases: RunView['cells']): ReadonlyMap<string, ProbeUsage> {
+/**
+ * Maps the key of each probe to its usage. The result (`verdict`) of a test case lists the keys of the probes that it used as `evidence`,
+ * and the first of those decided the result.
+ */
+export function probeUsageByKey(cases: readonly JudgedCase[]): ReadonlyMap<string, ProbeUsage> {
   const byKey = new Map<string, { readonly checks: Set<string>; readonly decided: JudgedCase[] }>();
-  const entryOf = (key: string) => {
+  const getOrCreateUsage = (key: string) => {
     const entry = byKey.get(key) ?? { checks: new Set<string>(), decided: [] };
     byKey.set(key, entry);
     return entry;
   };
-  for (const testCase of [...cases.filter(isFailed), ...cases.filter((one) => !isFailed(one))]) {
-    for (const key of testCase.verdict.evidence) entryOf(key).checks.add(testCase.cell.check);
+  const failedFirst = [...cases.filter(isFailed), ...cases.filter((testCase) => !isFailed(testCase))];
+  for (const testCase of failedFirst) {
+    const { check: checkId } = testCase.cell;
+    for (const key of testCase.verdict.evidence) getOrCreateUsage(key).checks.add(checkId);
     const [decisive] = testCase.verdict.evidence;
-    if (decisive !== undefined) entryOf(decisive).decided.push(testCase);
+    if (decisive !== undefined) getOrCreateUsage(decisive).decided.push(testCase);
   }
   return byKey;
 }

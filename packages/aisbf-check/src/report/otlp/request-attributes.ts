@@ -36,17 +36,23 @@ const templateOf = (path: string): string =>
     .replace(/^\/api\/u\/[^/]+/, '/api/u/{username}')
     .replace(/\/aisbf-check-[0-9a-f]+/g, '/{name}');
 
+/** Returns `balancer`, the id of a node, or the name of another environment. */
+function serviceNameOf(to: Destination): string {
+  if (to.kind === 'balancer') return 'balancer';
+  return to.kind === 'node' ? to.id : to.name;
+}
+
 /** Returns the attributes of a request's target. Jaeger and Tempo draw their service graph from `peer.service`. */
 function serverAttributes(to: Destination, cluster: Cluster): Attributes {
   const url = targetAddressOf(to, cluster)?.url;
-  const service = { [ATTR_PEER_SERVICE]: to.kind === 'balancer' ? 'balancer' : to.kind === 'node' ? to.id : to.name };
+  const service = { [ATTR_PEER_SERVICE]: serviceNameOf(to) };
   if (url === undefined || !URL.canParse(url)) return service;
   const { hostname, port, protocol } = new URL(url);
   return { ...service, [ATTR_SERVER_ADDRESS]: hostname, [ATTR_SERVER_PORT]: Number(port) || (protocol === 'https:' ? 443 : 80) };
 }
 
 /** Returns the target's URL without credentials, followed by the path template. */
-function addressOf(to: Destination, template: string, cluster: Cluster): string | undefined {
+function fullUrlOf(to: Destination, template: string, cluster: Cluster): string | undefined {
   const url = targetAddressOf(to, cluster)?.url;
   if (url === undefined || !URL.canParse(url)) return undefined;
   const { origin, pathname } = new URL(url);
@@ -56,13 +62,14 @@ function addressOf(to: Destination, template: string, cluster: Cluster): string 
 function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): SpanDescription {
   const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
   const pathTemplate = templateOf(request.path);
-  // A spec's {{unique}} differs in every test, and backends group spans by their names.
-  const template = request.step === undefined ? pathTemplate : pathTemplate.replace(/\b[0-9a-f]{12}\b/g, '{unique}');
+  // A step of a user's spec may have `{{unique}}` in its path, which becomes 12 hex digits. Masking them keeps the span's name stable.
+  const isSpecStep = request.step !== undefined;
+  const template = isSpecStep ? pathTemplate.replace(/\b[0-9a-f]{12}\b/g, '{unique}') : pathTemplate;
   return {
     name: `${request.method} ${template}`,
     attributes: {
       [ATTR_HTTP_REQUEST_METHOD]: request.method,
-      [ATTR_URL_FULL]: addressOf(request.to, template, cluster),
+      [ATTR_URL_FULL]: fullUrlOf(request.to, template, cluster),
       [ATTR_URL_TEMPLATE]: template,
       ...serverAttributes(request.to, cluster),
       [ATTR_HTTP_RESPONSE_STATUS_CODE]: response?.status,
@@ -90,7 +97,7 @@ function describeSql({ sql }: SqlRequest): SpanDescription {
   };
 }
 
-/** The Redis command that each operation sends. */
+/** The Redis command that each operation sends. `watch` and `watched` start and query a monitor that pings Redis. */
 const REDIS_COMMANDS = {
   ttl: 'TTL',
   idle: 'OBJECT IDLETIME',

@@ -7,7 +7,7 @@ import { MysqlAccount } from './mysql-account.js';
 import { storeUnanswered } from './store-outcome.js';
 import { StoreReachability } from './store-reachability.js';
 
-function cellValue(value: unknown): string | number | null {
+function toRecordableValue(value: unknown): string | number | null {
   if (value === null || value === undefined) return null;
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
@@ -19,18 +19,23 @@ function cellValue(value: unknown): string | number | null {
 }
 
 /** Converts a row to the values that a run record can hold: strings, numbers and null. Big integers and dates become text. */
-function sqlRow(raw: object): Row {
-  return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, cellValue(value)]));
+function toRecordableRow(raw: object): Row {
+  return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, toRecordableValue(value)]));
 }
 
+/** The cluster file may declare 3 MySQL accounts: `read` and `write` for this tool, and `nodes`, the account of the AISBF nodes. */
 type AccountName = SqlRequest['account'];
+/** The key of the cluster file that holds the URL of each account. */
 const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nodesAccount' } as const;
 
-/** Sends statements to the declared database. Only the `write` account can write, and the runner uses it only where a teardown follows. */
+/**
+ * Sends SQL statements to the cluster's database. Only the `write` account can write, and it is used only by probes that remove their
+ * test rows afterwards.
+ */
 export class MysqlProbe {
   readonly #accounts = new Map<AccountName, MysqlAccount>();
   /** Reachability is a property of the server, so all accounts share it. */
-  readonly #reach = new StoreReachability();
+  readonly #reachability = new StoreReachability();
   readonly #lockedTables = new LockedTables();
 
   constructor(
@@ -38,14 +43,15 @@ export class MysqlProbe {
     readonly tokens: Tokens,
   ) {}
 
-  /** @throws {NeedMissing} if the cluster file does not declare the account */
+  /** Runs a statement, and returns its result or its error as an outcome. @throws {NeedMissing} if the cluster file lacks the account */
   async send(request: SqlRequest): Promise<Outcome> {
     const account = this.#account(request.account);
+    // A parameter may refer to a token by name. It is replaced with the token's value here.
     const values = request.params.map((value) => this.tokens.sqlValue(value));
     try {
       const { result, ...times } = await account.query(request.sql, values, request.fresh);
       if (!Array.isArray(result)) return { kind: 'answered', answer: { kind: 'sql', rows: [], affected: result.affectedRows, ...times } };
-      const rows = result.map((row: object) => sqlRow(row));
+      const rows = result.map((row: object) => toRecordableRow(row));
       return { kind: 'answered', answer: { kind: 'sql', rows, ...times } };
     } catch (thrown) {
       return storeUnanswered(thrown, SETTINGS[request.account]);
@@ -63,7 +69,8 @@ export class MysqlProbe {
     const urls = { read: mysql?.url, write: mysql?.writeUrl, nodes: mysql?.nodesAccount };
     const url = urls[name];
     if (!url) throw new NeedMissing(`${SETTINGS[name]} is not declared`);
-    const account = new MysqlAccount(url, name !== 'write', limits.storeTimeoutMs, this.#reach, this.#lockedTables, mysql?.tls);
+    const isReadOnly = name !== 'write';
+    const account = new MysqlAccount(url, isReadOnly, limits.storeTimeoutMs, this.#reachability, this.#lockedTables, mysql?.tls);
     this.#accounts.set(name, account);
     return account;
   }

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 
-/** These fields of INFO explain why keys vanish or writes are rejected. */
-const FIELDS: readonly string[] = [
+/** The fields of Redis's INFO command that explain why keys vanish or writes are rejected. */
+const RECORDED_FIELDS: readonly string[] = [
   'run_id',
   'redis_version',
   'role',
@@ -15,13 +15,15 @@ const FIELDS: readonly string[] = [
   'rdb_last_bgsave_status',
   'aof_last_write_status',
 ];
-const FLUSHES = /^cmdstat_flush(?:all|db):calls=(\d+)/gm;
+const FLUSH_CALL_COUNTS = /^cmdstat_flush(?:all|db):calls=(\d+)/gm;
 
-/** Extracts those fields from the output of INFO, and adds how often a database was flushed (`flushes`). */
+/** Extracts `RECORDED_FIELDS` from the output of INFO, and adds how often a database was flushed (`flushes`). */
 export function parseRedisInfo(info: string): Readonly<Record<string, string>> {
   const lines = info.split(/\r?\n/).map((line) => line.split(':'));
-  const fields = lines.flatMap(([name = '', ...value]) => (FIELDS.includes(name) ? [[name, value.join(':')] as const] : []));
-  const flushes = [...info.matchAll(FLUSHES)].reduce((sum, [, calls]) => sum + Number(calls), 0);
+  const fields = lines
+    .filter(([name = '']) => RECORDED_FIELDS.includes(name))
+    .map(([name = '', ...valueParts]) => [name, valueParts.join(':')] as const);
+  const flushes = [...info.matchAll(FLUSH_CALL_COUNTS)].reduce((sum, [, calls]) => sum + Number(calls), 0);
   return { ...Object.fromEntries(fields), flushes: String(flushes) };
 }
 

@@ -19,16 +19,25 @@ import { withStoreTimeout } from './with-timeout.js';
 /** A scan returns at most this many key names. */
 const MAX_KEY_NAMES = 1000;
 const REDIS_PORT = 6379;
+/** A scan takes many round trips, so it gets this multiple of the time-out of one command. */
+const SCAN_TIMEOUT_FACTOR = 4;
+/** The time-out of ioredis gets this long to fire before our own does. */
+const CONNECT_GRACE_MS = 500;
 
-/** An operation that only reads, on the shared connection. */
+/** An operation that only reads, and uses the shared connection. */
 type ReadOperation = Exclude<RedisRequest['op'], { readonly name: 'watch' | 'watched' }>;
 
 const answered = (answer: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...answer } });
 
-/** Sends probes to the declared Redis. It reads the names and lifetimes of keys, never their values. */
+/**
+ * Sends probes to the cluster's Redis. It reads the names and lifetimes of keys, never their values.
+ *
+ * The operation `watch` starts a background monitor (`RedisWatch`), and `watched` returns its measurements. The monitor may write canary
+ * keys: test keys whose disappearance shows that Redis loses data.
+ */
 export class RedisProbe {
   #client: Promise<Redis> | undefined;
-  readonly #reach = new StoreReachability();
+  readonly #reachability = new StoreReachability();
   #hasTlsMismatch: Promise<boolean> | undefined;
   #watch: RedisWatch | undefined;
 
@@ -43,14 +52,16 @@ export class RedisProbe {
     const url = this.cluster.redis?.url;
     if (!url) throw new NeedMissing('redis is not declared');
     try {
-      this.#reach.check();
+      this.#reachability.check();
       if (op.name === 'watch') return answered(await this.#startWatch(url, op.canariesUnder ?? []));
       if (op.name === 'watched')
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.report(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
     } catch (thrown) {
+      // A `withheld` outcome means that the probe was not sent.
       if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
-      return storeUnanswered((await this.#detectTlsMismatch(url, thrown)) ?? thrown, 'redis.url');
+      const tlsMismatch = await this.#detectTlsMismatch(url, thrown);
+      return storeUnanswered(tlsMismatch ?? thrown, 'redis.url');
     }
   }
 
@@ -61,12 +72,12 @@ export class RedisProbe {
     client?.disconnect();
   }
 
-  async #startWatch(url: Secret, canariesUnder: readonly string[]): Promise<Omit<RedisResponse, 'kind'>> {
+  async #startWatch(url: Secret, canaryPrefixes: readonly string[]): Promise<Omit<RedisResponse, 'kind'>> {
     if (this.#watch === undefined) {
       const watch = new RedisWatch(() => this.#connect(url, () => {}), this.cluster.limits.storeTimeoutMs);
       this.#watch = watch;
-      // A Redis that hangs must not hold a run that has ended.
-      using _ending = addAbortListener(this.signal, () => void watch.close());
+      // Closing the monitor on abort keeps a hanging Redis from delaying the end of the run.
+      using _abortListener = addAbortListener(this.signal, () => void watch.close());
       try {
         await watch.start();
       } catch (error) {
@@ -75,11 +86,12 @@ export class RedisProbe {
         throw error;
       }
     }
-    this.#watch.keepCanaries(canariesUnder);
+    this.#watch.keepCanaries(canaryPrefixes);
     this.#reportCanaries({ state: 'written' });
     return {};
   }
 
+  /** Tells the `onTestData` listener whether the canary keys were written, removed or left behind, and how to delete them by hand. */
   #reportCanaries(state: TestDataState): void {
     const keys = this.#watch?.canaryKeys ?? [];
     if (keys.length === 0) return;
@@ -87,14 +99,14 @@ export class RedisProbe {
     this.onTestData({ what, removal: `DEL ${keys.map((key) => JSON.stringify(key)).join(' ')}`, ...state });
   }
 
-  /** Servers and proxies close idle connections, sometimes while a command is being sent. It only reads, so it is sent again on a new connection. */
+  /** Runs a read, and repeats it on a new connection if the reused one was closed. Servers and proxies close idle connections at any time. */
   async #read(url: Secret, op: ReadOperation): Promise<Omit<RedisResponse, 'kind'>> {
-    const isNew = this.#client === undefined;
+    const isNewConnection = this.#client === undefined;
     const client = await this.#sharedClient(url);
     try {
       return await this.#execute(client, op);
     } catch (error) {
-      if (isNew || client.status !== 'end') throw error;
+      if (isNewConnection || client.status !== 'end') throw error;
       return await this.#execute(await this.#sharedClient(url), op);
     }
   }
@@ -111,7 +123,7 @@ export class RedisProbe {
     }
     const { maxScannedKeys, storeTimeoutMs } = this.cluster.limits;
     const scanning = scanKeys(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
-    const { keys, truncated } = await withStoreTimeout(4 * storeTimeoutMs, scanning, 'the sweep over the keys');
+    const { keys, truncated } = await withStoreTimeout(SCAN_TIMEOUT_FACTOR * storeTimeoutMs, scanning, 'the sweep over the keys');
     if (op.name === 'count-by-prefix') {
       const like = op.like === undefined ? undefined : new RegExp(op.like);
       return { ...countByPrefix(keys, op.prefixes, like), truncated };
@@ -122,11 +134,13 @@ export class RedisProbe {
 
   /** Returns a clearer error if the failure came from only one side using TLS. The server is tested for that once. */
   async #detectTlsMismatch(url: Secret, thrown: unknown): Promise<Error | undefined> {
-    const to = addressOf(url.reveal(), REDIS_PORT);
+    const address = addressOf(url.reveal(), REDIS_PORT);
     const { storeTimeoutMs } = this.cluster.limits;
     const isTls = this.#tlsOf(url) !== undefined;
-    if (isTls ? classifyStoreError(thrown) !== 'store-timeout' : !hungUp(thrown)) return undefined;
-    this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
+    // A TLS client times out at a plain server, and a TLS server hangs up on a plain client.
+    const mayBeMismatch = isTls ? classifyStoreError(thrown) === 'store-timeout' : hungUp(thrown);
+    if (!mayBeMismatch) return undefined;
+    this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(address, storeTimeoutMs) : speaksTls(address, storeTimeoutMs);
     if (!(await this.#hasTlsMismatch)) return undefined;
     return isTls
       ? new TlsMismatch('the server does not use TLS at this port', thrown)
@@ -147,7 +161,7 @@ export class RedisProbe {
     return connecting;
   }
 
-  async #connect(url: Secret, forget: () => void): Promise<Redis> {
+  async #connect(url: Secret, onClosed: () => void): Promise<Redis> {
     const { storeTimeoutMs } = this.cluster.limits;
     const { Redis } = await import('ioredis');
     const tls = this.#tlsOf(url);
@@ -171,18 +185,18 @@ export class RedisProbe {
     client.on('error', (error: Error) => {
       emittedError = error;
     });
-    client.on('end', forget);
+    client.on('end', onClosed);
     try {
-      await withStoreTimeout(storeTimeoutMs + 500, client.connect(), 'the connection to Redis', () => client.disconnect());
+      await withStoreTimeout(storeTimeoutMs + CONNECT_GRACE_MS, client.connect(), 'the connection to Redis', () => client.disconnect());
       // A failed SELECT only emits an error event, and later reads would go to the wrong database.
       if (emittedError !== undefined) throw emittedError;
-      this.#reach.reached();
+      this.#reachability.reached();
       return client;
     } catch (error) {
       client.disconnect();
-      forget();
+      onClosed();
       // connect() only reports a closed connection. The earlier error event has the reason.
-      this.#reach.failed(emittedError ?? error);
+      this.#reachability.failed(emittedError ?? error);
       throw emittedError ?? error;
     }
   }

@@ -10,12 +10,18 @@ import { readRedisInfo } from './redis-info.js';
 import { classifyStoreError } from './store-outcome.js';
 import { withStoreTimeout } from './with-timeout.js';
 
+/*
+ * Monitors Redis during a run. A "sample" is one round trip of small commands. A "canary" is a test key that nobody has a reason to
+ * delete, so its disappearance shows that Redis loses data.
+ */
+
 const MIN_INTERVAL_MS = 100;
-/** The interval grows to the age of the watch divided by this number, so long runs sample less often. */
-const AGE_PER_INTERVAL = 200;
+/** The interval between samples is the elapsed time divided by this number, so long runs sample less often. */
+const INTERVAL_DIVISOR = 200;
 const MAX_INTERVAL_MS = 1_000;
 /** A reply that takes this long is recorded individually. */
 const MIN_RECORDED_REPLY_MS = 100;
+// These limits keep the report small.
 const MAX_LATE_REPLIES = 200;
 const MAX_SAMPLES = 600;
 const MAX_LOST_KEYS = 20;
@@ -29,6 +35,9 @@ const RENEWED_AFTER_MS = (CANARY_SECONDS * 1_000) / 2;
 const TTL_OF_MISSING_KEY = -2;
 /** Every nth sample writes a key, because writes may fail or wait while reads work. */
 const SAMPLES_PER_WRITE = 5;
+/** These errors are no failures of Redis: the account lacks a permission or cannot log in, or this machine (the `observer`) failed. */
+const NOT_FAILURES_OF_REDIS: readonly string[] = ['store-denied', 'store-rejected', 'observer'];
+const NO_REPLY_ERRORS: readonly string[] = ['store-timeout', 'store-refused'];
 
 interface Canary {
   readonly key: string;
@@ -36,24 +45,28 @@ interface Canary {
   writtenMs?: number | undefined;
 }
 
+/** A sample as it is recorded: `[sentMs, tookMs, kind, failed]`. */
 type Sample = NonNullable<StoreWatch['looks']>[number];
+type SampleKind = Sample[2];
+
+const hasFailed = ([_sentMs, _tookMs, _kind, failed]: Sample): boolean => failed;
 
 /** A reply of a pipeline. */
 type Reply = readonly [error: Error | null, value?: unknown];
 
 /**
  * Samples Redis over a separate connection throughout a run. It measures how long small commands take, whether writes are accepted, and
- * whether its canary keys survive, which nobody has a reason to delete.
+ * whether its canary keys survive.
  */
 export class RedisWatch {
-  readonly #began = performance.now();
+  readonly #startedMs = performance.now();
   readonly #stop = new AbortController();
   readonly #stalls = new EventLoopStalls();
-  readonly #tookMs: number[] = [];
-  readonly #late: StoreWatch['late'][number][] = [];
+  readonly #latenciesMs: number[] = [];
+  readonly #lateReplies: StoreWatch['late'][number][] = [];
   readonly #samples: Sample[] = [];
   readonly #errorMessages = new Set<string>();
-  readonly #denied = new Set<string>();
+  readonly #deniedCommands = new Set<string>();
   readonly #goneAfterMs: number[] = [];
   #canaries: readonly Canary[] = [];
   /** This key is rewritten often to test writes, so it shows nothing about lost keys. */
@@ -61,8 +74,8 @@ export class RedisWatch {
   #sampleCount = 0;
   #writesTried = 0;
   #writesRejected = 0;
-  #written = 0;
-  #gone = 0;
+  #canariesWritten = 0;
+  #canariesLost = 0;
   #lostConnections = 0;
   readonly #connectionErrors = new Set<string>();
   #lastReportMs = 0;
@@ -70,7 +83,7 @@ export class RedisWatch {
   #client: Redis | undefined;
   /** Ends the pause before the next sample. */
   #wake = new AbortController();
-  #working: Promise<void> = Promise.resolve();
+  #samplingLoop: Promise<void> = Promise.resolve();
 
   /** @param connect opens a new connection on each call */
   constructor(
@@ -83,42 +96,45 @@ export class RedisWatch {
     this.#client = await this.connect();
     this.#firstInfo = await this.#readInfo();
     await this.#sample(this.#client);
-    this.#working = this.#keepSampling();
+    this.#samplingLoop = this.#keepSampling();
   }
 
-  /** Keeps canary keys under these prefixes from now on. They are written at once: before the first chat leaves an entry. */
+  /** Keeps canary keys under these prefixes from now on. They are written at once, before the first chat writes to the response cache. */
   keepCanaries(prefixes: readonly string[]): void {
-    // New keys would take the place of those that must still be deleted.
+    // A second set of keys would replace the first set, which would then never be deleted.
     if (this.#canaries.length > 0) return;
     const newCanary = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
     this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES_PER_PREFIX }, () => newCanary(prefix)));
-    [this.#scratch] = prefixes.map(newCanary);
+    const [firstPrefix] = prefixes;
+    this.#scratch = firstPrefix === undefined ? undefined : newCanary(firstPrefix);
     if (prefixes.length > 0) this.#wake.abort();
   }
 
   /** Returns the measurements so far. It first waits until `afterMs` have passed since the previous call. */
   async report(afterMs: number, signal: AbortSignal): Promise<StoreWatch> {
-    const waitMs = this.#lastReportMs + afterMs - this.#age();
+    const waitMs = this.#lastReportMs + afterMs - this.#elapsedMs();
     if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
-    this.#lastReportMs = this.#age();
-    const now = this.#firstInfo === undefined ? undefined : await this.#readInfo();
-    const sorted = this.#tookMs.toSorted((a, b) => a - b);
+    this.#lastReportMs = this.#elapsedMs();
+    const currentInfo = this.#firstInfo === undefined ? undefined : await this.#readInfo();
+    const sorted = this.#latenciesMs.toSorted((a, b) => a - b);
+    const hasTrouble = this.#lateReplies.length > 0 || this.#samples.some(hasFailed);
+    // In the stored format, `looks` are the samples, `words` are error messages, and `said` is the output of INFO.
     return {
-      forMs: Math.round(this.#age()),
+      forMs: Math.round(this.#elapsedMs()),
       replies: sorted.length,
       medianMs: Math.round(sorted[Math.floor(sorted.length / 2)] ?? 0),
-      late: [...this.#late],
-      ...(this.#late.length > 0 || this.#samples.some(([, , , failed]) => failed) ? { looks: [...this.#samples] } : {}),
+      late: [...this.#lateReplies],
+      ...(hasTrouble ? { looks: [...this.#samples] } : {}),
       lost: { times: this.#lostConnections, words: [...this.#connectionErrors] },
       writes: { tried: this.#writesTried, refused: this.#writesRejected, words: [...this.#errorMessages] },
-      denied: [...this.#denied],
-      canaries: { written: this.#written, gone: this.#gone, goneAfterMs: [...this.#goneAfterMs] },
-      ...(this.#firstInfo === undefined || now === undefined ? {} : { said: { before: this.#firstInfo, now } }),
+      denied: [...this.#deniedCommands],
+      canaries: { written: this.#canariesWritten, gone: this.#canariesLost, goneAfterMs: [...this.#goneAfterMs] },
+      ...(this.#firstInfo === undefined || currentInfo === undefined ? {} : { said: { before: this.#firstInfo, now: currentInfo } }),
     };
   }
 
   get canaryKeys(): readonly string[] {
-    return [...this.#canaries, this.#scratch].flatMap((canary) => canary?.key ?? []);
+    return [...this.#canaries, this.#scratch].filter((canary) => canary !== undefined).map(({ key }) => key);
   }
 
   /** Stops sampling and deletes the canary keys. Returns the reason if they could not be deleted. */
@@ -126,7 +142,7 @@ export class RedisWatch {
     this.#stop.abort();
     this.#wake.abort();
     this.#stalls.stop();
-    await this.#working;
+    await this.#samplingLoop;
     try {
       if ([...this.#canaries, this.#scratch].every((canary) => canary?.writtenMs === undefined)) return undefined;
       if (this.#client === undefined || this.#client.status === 'end') this.#client = await this.connect();
@@ -139,19 +155,19 @@ export class RedisWatch {
     }
   }
 
-  #age(): number {
-    return performance.now() - this.#began;
+  #elapsedMs(): number {
+    return performance.now() - this.#startedMs;
   }
 
   async #keepSampling(): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const everyMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#age() / AGE_PER_INTERVAL));
+      const everyMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#elapsedMs() / INTERVAL_DIVISOR));
       this.#wake = new AbortController();
       await sleep(everyMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
       if (signal.aborted) return;
       this.#sampleCount++;
-      const sentMs = this.#age();
+      const sentMs = this.#elapsedMs();
       const kind = this.#nextKind();
       try {
         this.#client ??= await this.connect();
@@ -166,33 +182,33 @@ export class RedisWatch {
     }
   }
 
-  #nextKind(): Sample[2] {
-    if (this.#canaries.length === 0 || this.#denied.has('SET')) return 'pings';
+  #nextKind(): SampleKind {
+    if (this.#canaries.length === 0 || this.#deniedCommands.has('SET')) return 'pings';
     return this.#dueKeys().toWrite.length > 0 ? 'writes' : 'reads';
   }
 
   /** Returns the keys that the next sample writes, and those that it looks up. */
   #dueKeys(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
-    if (this.#denied.has('SET')) return { toWrite: [], toFind: [] };
+    if (this.#deniedCommands.has('SET')) return { toWrite: [], toFind: [] };
     const [toWrite, toFind] = partition(
       this.#canaries,
-      ({ writtenMs }) => writtenMs === undefined || this.#age() - writtenMs > RENEWED_AFTER_MS,
+      ({ writtenMs }) => writtenMs === undefined || this.#elapsedMs() - writtenMs > RENEWED_AFTER_MS,
     );
     const isWritesTurn = toWrite.length === 0 && this.#sampleCount % SAMPLES_PER_WRITE === 0;
     return isWritesTurn && this.#scratch !== undefined ? { toWrite: [this.#scratch], toFind: [] } : { toWrite, toFind };
   }
 
   /** Records a sample. Missing permissions and failures of this machine do not count as failures of Redis. */
-  #recordSample(sentMs: number, kind: Sample[2], errors: readonly unknown[]): void {
-    const failed = errors.some((error) => !['store-denied', 'store-rejected', 'observer'].includes(classifyStoreError(error)));
-    if (this.#samples.length < MAX_SAMPLES) this.#samples.push([Math.round(sentMs), Math.round(this.#age() - sentMs), kind, failed]);
+  #recordSample(sentMs: number, kind: SampleKind, errors: readonly unknown[]): void {
+    const failed = errors.some((error) => !NOT_FAILURES_OF_REDIS.includes(classifyStoreError(error)));
+    if (this.#samples.length < MAX_SAMPLES) this.#samples.push([Math.round(sentMs), Math.round(this.#elapsedMs() - sentMs), kind, failed]);
   }
 
   /** Records a sample without a reply. A time-out counts as a late reply, and a failure of this machine is ignored. */
   #recordNoReply(error: unknown): void {
     const errorClass = classifyStoreError(error);
     if (errorClass === 'store-timeout') {
-      this.#recordLatency(this.#age() - this.timeoutMs, this.timeoutMs, this.#stalls.takeLongestMs());
+      this.#recordLatency(this.#elapsedMs() - this.timeoutMs, this.timeoutMs, this.#stalls.takeLongestMs());
       return;
     }
     if (errorClass === 'observer') return;
@@ -206,32 +222,38 @@ export class RedisWatch {
     const pipeline = client.pipeline().ping();
     for (const { key } of toWrite) pipeline.set(key, 'canary of aisbf-check', 'EX', CANARY_SECONDS);
     for (const { key } of toFind) pipeline.ttl(key);
+    // Discard earlier stalls of this process, so that only stalls during the round trip are recorded with it.
     this.#stalls.takeLongestMs();
-    const sentMs = this.#age();
+    const sentMs = this.#elapsedMs();
     const replies: readonly Reply[] = (await withStoreTimeout(this.timeoutMs, pipeline.exec(), 'a look at Redis')) ?? [];
-    const tookMs = this.#age() - sentMs;
-    const [ping, ...others] = replies;
-    const lost = replies.find(([error]) => error !== null && ['store-timeout', 'store-refused'].includes(classifyStoreError(error)))?.[0];
-    if (lost) throw lost;
+    const tookMs = this.#elapsedMs() - sentMs;
+    const [pingReply, ...keyReplies] = replies;
+    const errors = replies.map(([error]) => error).filter((error) => error !== null);
+    const noReplyError = errors.find((error) => NO_REPLY_ERRORS.includes(classifyStoreError(error)));
+    if (noReplyError) throw noReplyError;
     this.#recordLatency(sentMs, tookMs, this.#stalls.takeLongestMs());
     // A server that cannot save to disk rejects PING as well.
-    if (ping?.[0]) this.#recordRejection(ping[0], 'PING');
-    for (const [index, canary] of toWrite.entries()) this.#recordWrite(canary, others[index]?.[0] ?? undefined);
-    for (const [index, canary] of toFind.entries()) this.#recordLookup(canary, others[toWrite.length + index]);
-    return replies.flatMap(([error]) => error ?? []);
+    const pingError = pingReply?.[0];
+    if (pingError) this.#recordRejection(pingError, 'PING');
+    for (const [index, canary] of toWrite.entries()) {
+      const writeError = keyReplies[index]?.[0] ?? undefined;
+      this.#recordWrite(canary, writeError);
+    }
+    for (const [index, canary] of toFind.entries()) this.#recordLookup(canary, keyReplies[toWrite.length + index]);
+    return errors;
   }
 
   #recordLatency(sentMs: number, tookMs: number, blockedMs: number): void {
-    this.#tookMs.push(tookMs);
-    if (tookMs < MIN_RECORDED_REPLY_MS || this.#late.length >= MAX_LATE_REPLIES) return;
-    this.#late.push({ sentMs: Math.round(sentMs), tookMs: Math.round(tookMs), blockedMs: Math.round(blockedMs) });
+    this.#latenciesMs.push(tookMs);
+    if (tookMs < MIN_RECORDED_REPLY_MS || this.#lateReplies.length >= MAX_LATE_REPLIES) return;
+    this.#lateReplies.push({ sentMs: Math.round(sentMs), tookMs: Math.round(tookMs), blockedMs: Math.round(blockedMs) });
   }
 
   #recordWrite(canary: Canary, error: Error | undefined): void {
     this.#writesTried++;
     if (error === undefined) {
-      if (canary !== this.#scratch) this.#written++;
-      canary.writtenMs = this.#age();
+      if (canary !== this.#scratch) this.#canariesWritten++;
+      canary.writtenMs = this.#elapsedMs();
       return;
     }
     if (canary !== this.#scratch) canary.writtenMs = undefined;
@@ -239,16 +261,18 @@ export class RedisWatch {
   }
 
   #recordLookup(canary: Canary, reply: Reply | undefined): void {
-    if (reply === undefined || reply[0] || reply[1] !== TTL_OF_MISSING_KEY || canary.writtenMs === undefined) return;
-    this.#gone++;
-    if (this.#goneAfterMs.length < MAX_LOST_KEYS) this.#goneAfterMs.push(Math.round(this.#age() - canary.writtenMs));
+    if (reply === undefined || canary.writtenMs === undefined) return;
+    const [error, ttl] = reply;
+    if (error || ttl !== TTL_OF_MISSING_KEY) return;
+    this.#canariesLost++;
+    if (this.#goneAfterMs.length < MAX_LOST_KEYS) this.#goneAfterMs.push(Math.round(this.#elapsedMs() - canary.writtenMs));
     canary.writtenMs = undefined;
   }
 
   /** Records an error reply. Returns false if the account merely lacks the permission, which says nothing about Redis. */
   #recordRejection(error: Error, command: string): boolean {
     if (classifyStoreError(error) === 'store-denied') {
-      this.#denied.add(command);
+      this.#deniedCommands.add(command);
       return false;
     }
     if (this.#errorMessages.size < MAX_ERROR_MESSAGES) this.#errorMessages.add(describeThrown(error));
@@ -259,7 +283,7 @@ export class RedisWatch {
     try {
       return this.#client === undefined ? undefined : await readRedisInfo(this.#client);
     } catch (error) {
-      if (error instanceof Error && classifyStoreError(error) === 'store-denied') this.#denied.add('INFO');
+      if (error instanceof Error && classifyStoreError(error) === 'store-denied') this.#deniedCommands.add('INFO');
       return undefined;
     }
   }

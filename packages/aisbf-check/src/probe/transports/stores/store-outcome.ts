@@ -2,6 +2,8 @@ import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
 import { codesOf, describeThrown, isLocalFailure, TLS_CODE } from '../error-codes.js';
 
+// Classifies the errors of the stores (MySQL and Redis), and converts them to probe outcomes.
+
 /** The store did not respond within this tool's time-out. */
 export class StoreTimeout extends Error {
   override readonly name = 'StoreTimeout';
@@ -25,6 +27,7 @@ export class TlsMismatch extends Error {
   }
 }
 
+/** Maps the error codes of Node.js and mysql2. `store-refused` covers every connection that could not be opened or was lost. */
 const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
   ECONNREFUSED: 'store-refused',
   ECONNRESET: 'store-refused',
@@ -47,8 +50,8 @@ const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
 };
 
 /**
- * Errors of MySQL and MariaDB are matched by number, because their names differ and mysql2 knows only some. An account with `REQUIRE SSL`
- * gets 1045, like a wrong password.
+ * Errors of MySQL and MariaDB are matched by number, because their names differ and mysql2 knows only some. `store-rejected` is a failed
+ * login, and `store-denied` a missing permission. A plain connection to an account with `REQUIRE SSL` gets 1045, like a wrong password.
  */
 const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorClass>([
   [1045, 'store-rejected'],
@@ -87,7 +90,7 @@ const CLASS_OF_MESSAGE: readonly (readonly [RegExp, ErrorClass])[] = [
     /^(LOADING|MASTERDOWN|OOM|MISCONF|READONLY|BUSY|CLUSTERDOWN|MOVED |ASK |TRYAGAIN|NOREPLICAS|ERR max number of clients)/,
     'store-unready',
   ],
-  // A server that wants TLS answers plain text with an alert, which begins with 0x15 and is no reply of Redis.
+  // A server that requires TLS responds to plain text with a TLS alert. Its first byte, 0x15, is invalid in the Redis protocol.
   [/^Protocol error, got "\\u0015"/, 'store-tls'],
   [/before secure TLS connection was established/, 'store-tls'],
   [/^(Command timed out|connect ETIMEDOUT)/, 'store-timeout'],
@@ -95,7 +98,7 @@ const CLASS_OF_MESSAGE: readonly (readonly [RegExp, ErrorClass])[] = [
 ];
 
 /** Returns the `errno` of an error, or 0 if it has none. */
-const numberOf = (thrown: unknown): number =>
+const errnoOf = (thrown: unknown): number =>
   thrown instanceof Error && 'errno' in thrown && typeof thrown.errno === 'number' ? thrown.errno : 0;
 
 /** Classifies an error of MySQL or Redis. An unknown error counts as a failure of that one statement. */
@@ -103,8 +106,9 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
   if (thrown instanceof StoreTimeout) return 'store-timeout';
   if (thrown instanceof TlsMismatch) return 'store-tls';
   if (thrown instanceof StoreLocked) return 'store-locked';
+  // The `observer` is the machine that runs this tool.
   if (isLocalFailure(thrown)) return 'observer';
-  const byNumber = CLASS_OF_NUMBER.get(numberOf(thrown));
+  const byNumber = CLASS_OF_NUMBER.get(errnoOf(thrown));
   if (byNumber !== undefined) return byNumber;
   const codes = codesOf(thrown);
   const message = thrown instanceof Error ? thrown.message : '';
@@ -115,17 +119,18 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
 }
 
 /** Returns true if the server accepted the connection and then closed it. */
-export const hungUp = (thrown: unknown): boolean =>
-  classifyStoreError(thrown) === 'store-refused' &&
-  (codesOf(thrown).some((code) => code === 'ECONNRESET' || code === 'EPIPE') ||
-    (thrown instanceof Error && /^(Connection is closed|Stream isn't writeable|Socket closed)/.test(thrown.message)));
+export function hungUp(thrown: unknown): boolean {
+  if (classifyStoreError(thrown) !== 'store-refused') return false;
+  if (codesOf(thrown).some((code) => code === 'ECONNRESET' || code === 'EPIPE')) return true;
+  return thrown instanceof Error && /^(Connection is closed|Stream isn't writeable|Socket closed)/.test(thrown.message);
+}
 
 /** Converts a store's error to an outcome. @param setting the key of the cluster file that holds the store's URL */
 export const storeUnanswered = (thrown: unknown, setting: string): Outcome => ({
   kind: 'unanswered',
   class: classifyStoreError(thrown),
   message: describeThrown(thrown),
-  // Errors of the operating system have negative numbers.
-  ...(numberOf(thrown) > 0 ? { errorNumber: numberOf(thrown) } : {}),
+  // Only MySQL's error numbers are recorded. Those of the operating system are negative.
+  ...(errnoOf(thrown) > 0 ? { errorNumber: errnoOf(thrown) } : {}),
   setting,
 });

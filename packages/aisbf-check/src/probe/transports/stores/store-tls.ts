@@ -7,19 +7,22 @@ import { sentServerName } from '../http/server-name.js';
 import { type TlsFiles, tlsOptions } from '../http/tls-options.js';
 import { TlsMismatch } from './store-outcome.js';
 
-/** Host and port of a store. */
+// Builds the TLS options for connections to the stores, MySQL and Redis.
+
+/** The host and port of a store. */
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
+/** Extracts the host and port from a URL. An IPv6 address loses its brackets. */
 export function addressOf(url: string, defaultPort: number): Address {
   const { hostname, port } = new URL(url);
   return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: port === '' ? defaultPort : Number(port) };
 }
 
 /** Reads the files of a store's TLS settings. @throws {TlsMismatch} if one cannot be read */
-async function filesOf(tls: Tls): Promise<TlsFiles> {
+async function readTlsFiles(tls: Tls): Promise<TlsFiles> {
   try {
     return await tlsOptions(tls);
   } catch (cause) {
@@ -32,7 +35,7 @@ export async function redisTls(tls: Tls, { host }: Address): Promise<ConnectionO
   const name = tls.serverName ?? host;
   const sniName = sentServerName(name);
   return {
-    ...(await filesOf(tls)),
+    ...(await readTlsFiles(tls)),
     ...omitUndefined({ servername: sniName }),
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
   };
@@ -46,17 +49,19 @@ export interface MysqlTls {
 }
 
 /**
- * Returns the TLS options for mysql2. It checks the certificate against its `host` option, so that gets the expected name, and `stream`
- * connects to the real address. For an IP address mysql2 passes no name, and Node then uses the socket's `_host`.
+ * Returns the TLS options for mysql2. mysql2 checks the certificate against its `host` option, so `host` is set to the expected name,
+ * and `stream` opens the connection to the real address.
  */
-export async function mysqlTls(tls: Tls, to: Address): Promise<MysqlTls> {
-  const host = tls.serverName ?? to.host;
+export async function mysqlTls(tls: Tls, address: Address): Promise<MysqlTls> {
+  const host = tls.serverName ?? address.host;
   return {
-    ssl: { ...(await filesOf(tls)), rejectUnauthorized: true, verifyIdentity: true },
+    ssl: { ...(await readTlsFiles(tls)), rejectUnauthorized: true, verifyIdentity: true },
     host,
     stream: () => {
-      const socket = connect(to);
-      return isIP(host) === 0 ? socket : Object.assign(socket, { _host: host });
+      const socket = connect(address);
+      // For an IP address, mysql2 passes no server name to Node. Node then checks the certificate against the socket's `_host`.
+      const isIpAddress = isIP(host) !== 0;
+      return isIpAddress ? Object.assign(socket, { _host: host }) : socket;
     },
   };
 }

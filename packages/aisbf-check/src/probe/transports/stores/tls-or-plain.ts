@@ -3,17 +3,19 @@ import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Address } from './store-tls.js';
 
-/** Returns true if the socket emits the event in time. It always closes the socket. */
+// Finds out whether a server uses TLS, in order to explain a failed connection.
+
+/** Returns true if the socket emits the event in time, with a value that `isExpected` accepts. It always closes the socket. */
 async function emitsInTime(
   socket: Socket,
   event: string,
   withinMs: number,
-  fits: (value: unknown) => boolean = () => true,
+  isExpected: (value: unknown) => boolean = () => true,
 ): Promise<boolean> {
   socket.on('error', () => undefined);
   try {
     const [value]: readonly unknown[] = await once(socket, event, { signal: AbortSignal.timeout(withinMs) });
-    return fits(value);
+    return isExpected(value);
   } catch {
     return false;
   } finally {
@@ -31,7 +33,7 @@ export const speaksTls = (to: Address, withinMs: number): Promise<boolean> =>
 /** A Redis reply begins with + or -, as in `+PONG` and `-NOAUTH`. */
 const isReply = (data: unknown): boolean => Buffer.isBuffer(data) && /^[+-]/.test(data.toString('latin1', 0, 1));
 
-/** Tests whether Redis replies without TLS. Such a server does not reject a TLS handshake, but waits silently for the end of a command. */
+/** Tests whether Redis replies without TLS. A TLS client cannot tell: a plain Redis takes the handshake for an unfinished command, and waits. */
 export function speaksPlainRedis(to: Address, withinMs: number): Promise<boolean> {
   const socket = connectPlain(to, () => socket.write('PING\r\n'));
   return emitsInTime(socket, 'data', withinMs, isReply);
