@@ -2,6 +2,8 @@ import { createRequire } from 'node:module';
 import type { Options, ValidateFunction } from 'ajv';
 import type { JsonSchema } from '../model/spec.js';
 
+// Validates values against the JSON Schemas that users write in their tests, with the library Ajv.
+
 /** One place at which a value does not fit its schema. */
 export interface SchemaViolation {
   /** A JSON pointer into the value, such as `/items/0/id`. It is empty for the value as a whole. */
@@ -13,7 +15,7 @@ export interface SchemaViolation {
 /** Returns the violations of a value, or an empty list if it fits. */
 export type SchemaValidator = (value: unknown) => readonly SchemaViolation[];
 
-/** Checks are synchronous, and most runs have no schema. So Ajv is required on first use instead of being imported. */
+/** Ajv is loaded on first use, because most runs have no schema. The callers are synchronous, so `import()` is not an option. */
 const require = createRequire(import.meta.url);
 
 type Draft = '07' | '2019-09' | '2020-12';
@@ -34,6 +36,7 @@ function compilerFor(draft: Draft): Ajv {
   const ajv = new (loadAjv(draft))({ ...options, allowMatchingProperties: true });
   const addFormats: (ajv: Ajv) => void = require('ajv-formats');
   addFormats(ajv);
+  // Strict mode would reject these OpenAPI keywords.
   ajv.addVocabulary(['example', 'discriminator', 'externalDocs', 'xml']);
   compilers.set(draft, ajv);
   return ajv;
@@ -47,16 +50,20 @@ function draftOf(declared: unknown, text: string): Draft {
   throw new Error('$schema must name draft 07, 2019-09 or 2020-12');
 }
 
+/** @param text the schema as JSON text */
 function compile(schema: JsonSchema, text: string): ValidateFunction {
   if (typeof schema === 'boolean') return compilerFor('2020-12').compile(schema);
-  // An asynchronous validator returns a promise, which would count as a pass.
+  // `$async` is dropped, because an asynchronous validator returns a promise, which would count as a pass.
   const { $schema, $async: _, ...keywords } = schema;
   const ajv = compilerFor(draftOf($schema, text));
-  for (const [, extension = ''] of text.matchAll(/"(x-[\w-]+)":/g)) if (!(extension in ajv.RULES.keywords)) ajv.addKeyword(extension);
+  // Strict mode would also reject extension keywords, such as `x-internal`.
+  for (const [, extension = ''] of text.matchAll(/"(x-[\w-]+)":/g)) {
+    if (!(extension in ajv.RULES.keywords)) ajv.addKeyword(extension);
+  }
   try {
     return ajv.compile(keywords);
   } finally {
-    // Two specs may give their schemas the same $id.
+    // Ajv must forget the schema, because another schema may have the same $id.
     ajv.removeSchema();
   }
 }

@@ -20,6 +20,13 @@ import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
 
+// A spec is a test that the user wrote, and a call is one of its steps, sent to one node or to the balancer. This file evaluates a call.
+// A `Judging` function is a generator: it yields requests to the runner and is resumed with their outcomes, so `yield*` reads like `await`.
+
+/** A passed result has no reason to report. `withEvaluation` adds one if it turns the result into a failure. */
+const NO_REASON = '';
+
+/** Returns the "got ..." part of the message "expected a response, got ...". */
 function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
   if (outcome.kind !== 'unanswered' || request.kind !== 'http') return 'none';
   if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${outcome.class})`;
@@ -35,15 +42,19 @@ function resultWithoutResponse(call: StepCall, request: ProbeRequest, observatio
   return withEvaluation(result, mismatch('a response', describeMissingResponse(call, request, observation)), 'no-answer');
 }
 
+/** Logs in if the step is sent as a dashboard account. Returns the result of a failed login, and otherwise undefined. */
 function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
   const account = isStoreAction(call.step.action) ? undefined : accountOf(call.ctx, call.identity);
-  const login = account && (yield* failedLogin(call.ctx, account, call.to));
+  if (account === undefined) return undefined;
+  const login = yield* failedLogin(call.ctx, account, call.to);
   if (login === undefined) return undefined;
   const observation = yield* observe(login);
-  const rejected = mismatch(`${call.identity} to log in`, `status ${exchangeOf(login, observation).reading.status} without a session`);
-  return resultWithoutResponse(call, login, observation) ?? withEvaluation(pass('', [login.key]), rejected, 'refused');
+  const { status } = exchangeOf(login, observation).reading;
+  const rejected = mismatch(`${call.identity} to log in`, `status ${status} without a session`);
+  return resultWithoutResponse(call, login, observation) ?? withEvaluation(pass(NO_REASON, [login.key]), rejected, 'refused');
 }
 
+/** Copies the provider, or else the possible providers, from the labels (`factors`) of a request. The diagnosis groups results by them. */
 function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<SpecResult, 'factors'> {
   if (provider !== undefined) return { factors: { provider } };
   return candidates === undefined ? {} : { factors: { candidates } };
@@ -52,23 +63,27 @@ function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<
 /** Lists the providers against which the node counts this call as a failure. */
 function failedProvidersOf(request: HttpRequest, observation: Observation): SpecResult['data'] {
   const { chat } = request;
-  const { lost, reading } = exchangeOf(request, observation);
-  const { code, reachedProvider, isEmpty } = reading.meaning;
-  const hasFailed = lost === undefined ? reachedProvider && code !== 'completed' && isEmpty !== true : isTimeout(lost);
-  const providers = chat?.providers ?? (chat?.sentinel === undefined ? [] : [chat.sentinel]);
+  const { lost: connectionFailure, reading: parsedResponse } = exchangeOf(request, observation);
+  const { code, reachedProvider, isEmpty } = parsedResponse.meaning;
+  const failedAtProvider = reachedProvider && code !== 'completed' && isEmpty !== true;
+  const hasFailed = connectionFailure === undefined ? failedAtProvider : isTimeout(connectionFailure);
+  // If the providers are unknown, the name of the chat's group (`sentinel`) stands in for them.
+  const group = chat?.sentinel === undefined ? [] : [chat.sentinel];
+  const providers = chat?.providers ?? group;
   return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};
 }
 
-/** Builds a passed base result that names the node and provider of a response. For a failed chat it also returns the failure code. */
+/** Returns `base`, a passed result that names the node and provider of a response. For a failed chat, `chatCode` is the failure code. */
 function* describeExchange({ ctx }: StepCall, { request, http }: Responded): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
   const servedNode = http.servedBy?.node;
-  const base = pass('', [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
+  const base = pass(NO_REASON, [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
   if (request.chat === undefined || request.chat.isOtherInference === true) return { base };
   const { status, code, data } = yield* chatResult(ctx, request);
   const { failedProviders: _listedInResponse, ...chatData } = data;
   return { base: { ...base, data: { ...base.data, ...chatData } }, ...(status !== 'pass' && { chatCode: code }) };
 }
 
+/** Returns a failure if the response lacks a value that the step should capture as a variable. */
 function missingCapture({ spec, step }: StepCall, response: Response, base: SpecResult): SpecResult | undefined {
   const missing = step.captures.find(({ from }) => capturedValue(from, response) === null);
   if (missing === undefined) return undefined;
@@ -81,10 +96,14 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   const { durationMs } = observation;
   const httpExchange = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
   const exchange = httpExchange !== undefined && hasResponse(httpExchange) ? httpExchange : undefined;
-  const { base, chatCode } =
-    exchange === undefined ? { base: pass('', [request.key]), chatCode: undefined } : yield* describeExchange(call, exchange);
-  const status = exchange && evaluateStatus(step, exchange);
-  if (status !== undefined) return locatedAt(withEvaluation(base, status.mismatch, chatCode ?? status.code), spec, status.at);
+  // SQL and Redis steps have no HTTP exchange.
+  let described: { base: SpecResult; chatCode?: SpecResult['code'] } = { base: pass(NO_REASON, [request.key]) };
+  if (exchange !== undefined) described = yield* describeExchange(call, exchange);
+  const { base, chatCode } = described;
+  const wrongStatus = exchange && evaluateStatus(step, exchange);
+  if (wrongStatus !== undefined) {
+    return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
+  }
   const completion = exchange && { http: exchange.http, meaning: exchange.reading.meaning, durationMs, members, variables };
   const problems = step.expect.flatMap((assertion) => {
     const evaluation: Evaluation =
@@ -96,30 +115,32 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   return failure ?? missingCapture(call, response, base) ?? problems[0] ?? base;
 }
 
-/**
- * Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`.
- * As a generator, it yields its requests to the runner and is resumed with the responses.
- */
+/** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */
 export function* judgeCall(call: StepCall): Judging<CallResult> {
   const { spec, step, to } = call;
   const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });
   const login = yield* resultOfLogin(call);
   if (login !== undefined) return notSent(login);
+  // `sendStep` ends early, with a result (`verdict`), if the step cannot be sent safely. `attempt` catches that.
   const sending = yield* attempt(sendStep(call));
   if (sending.kind === 'ended') return notSent(sending.verdict);
   const { request } = sending.value;
   const observation = yield* observe(request);
   const { outcome, atMs, durationMs } = observation;
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
-  const result =
-    response === undefined
-      ? locatedAt(resultWithoutResponse(call, request, observation) ?? pass('', [request.key]), spec, step.at)
-      : yield* judgeResponse(call, sending.value, observation, response);
+  let result: SpecResult;
+  if (response === undefined) {
+    const unanswered = resultWithoutResponse(call, request, observation) ?? pass(NO_REASON, [request.key]);
+    result = locatedAt(unanswered, spec, step.at);
+  } else {
+    result = yield* judgeResponse(call, sending.value, observation, response);
+  }
+  const wasSkipped = outcome.kind === 'withheld';
   const failedProviders = request.kind === 'http' ? failedProvidersOf(request, observation) : {};
   return {
     to,
     result: { ...result, data: { ...result.data, ...failedProviders }, ...providersIn(request) },
     response,
-    time: outcome.kind === 'withheld' ? undefined : { sentMs: atMs, endMs: atMs + durationMs },
+    time: wasSkipped ? undefined : { sentMs: atMs, endMs: atMs + durationMs },
   };
 }

@@ -7,6 +7,9 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
 import { accountOf } from './send/login.js';
 
+// Decides whether a spec (a test that the user wrote) may run. Each step has an effect: `read`, `mutates` (changes the cluster) or
+// `spends` (calls a paid provider). The last two need the user's permission.
+
 export const allStepsOf = ({ steps, cleanup }: Spec): readonly SpecStep[] => [...steps, ...cleanup];
 
 export const changesCluster = (spec: Spec): boolean => allStepsOf(spec).some(({ effect }) => effect === 'mutates');
@@ -14,7 +17,7 @@ export const changesCluster = (spec: Spec): boolean => allStepsOf(spec).some(({ 
 export const usernameOf = (ctx: CheckContext, identity: string): string | undefined =>
   (identityOf(ctx.cluster, identity) ?? accountOf(ctx, identity))?.username;
 
-/** The loader has checked this for spec files, but a program can build a spec itself. */
+/** Only the dedicated test user may change the cluster. The loader checks this for spec files, but a program can build a spec itself. */
 function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): boolean {
   const testUser = testUserOf(ctx.cluster)?.username;
   return allStepsOf(spec).some(
@@ -25,18 +28,23 @@ function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): b
 /** Returns the result for a spec test that is skipped or lacks a permission (`--allow`). Returns undefined if the test may run. */
 export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
+  // Reverse alphabetical order lists `spends` before `mutates`.
   const missing = uniq(allStepsOf(spec).map(({ effect }) => effect))
     .filter((effect) => !allowed(ctx, effect))
     .toSorted()
     .toReversed();
+  // The code `withheld` means that a safety rule kept the requests from being sent.
+  const noEvidence: readonly string[] = [];
   if (missing.length > 0)
-    return notEvaluated('withheld', `skipped: it needs --allow ${missing.join(',')}`, [], {
+    return notEvaluated('withheld', `skipped: it needs --allow ${missing.join(',')}`, noEvidence, {
       because: 'effect-not-allowed',
       allow: missing.join(' and '),
     });
   if (!changesCluster(spec)) return undefined;
-  const production = whyChangesAreForbidden(ctx);
-  if (production !== undefined) return notEvaluated('withheld', `not run: ${production}`, [], { because: 'in-production' });
+  const productionReason = whyChangesAreForbidden(ctx);
+  if (productionReason !== undefined) {
+    return notEvaluated('withheld', `not run: ${productionReason}`, noEvidence, { because: 'in-production' });
+  }
   return writesAsAnotherUser(ctx, spec, identity)
     ? needMissing('the test user', 'not run: only the dedicated test user may change the cluster')
     : undefined;

@@ -8,6 +8,10 @@ import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { TestRun } from './test-run.js';
 
+// Runs one test: a spec (steps that the user wrote) for one identity on one target, which is a node or the balancer.
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+
+/** The results of one step, with one call for each target of the step. */
 interface StepResult {
   readonly step: SpecStep;
   readonly calls: readonly CallResult[];
@@ -20,6 +24,7 @@ function durationOf({ calls }: StepResult): number {
   return times.length === 0 ? 0 : Math.max(...times.map(({ endMs }) => endMs)) - Math.min(...times.map(({ sentMs }) => sentMs));
 }
 
+/** Reports how long each target took to pass the steps that are polled until a deadline (`within`), fastest first. */
 function waitingTimes(steps: readonly StepResult[]): SpecResult['data'] {
   const polled = steps
     .filter(({ step }) => step.withinMs !== undefined)
@@ -38,6 +43,7 @@ function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecRe
   const targetsWith = (status: SpecResult['status']): readonly string[] =>
     isStoreAction(step.action) ? [] : calls.filter((call) => call.result.status === status).map(({ to }) => destinationName(to));
   const [failedOn, passedOn] = [targetsWith('fail'), targetsWith('pass')];
+  // The reason names the failed targets only if they differ from the test's own target (`origin`).
   const isElsewhere = failedOn.some((name) => name !== destinationName(origin));
   return {
     ...result,
@@ -49,12 +55,14 @@ function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecRe
 function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   const results = steps.flatMap((step) => resultOfStep(test, step) ?? []);
   const calls = steps.flatMap((step) => step.calls.map(({ result }) => result));
-  // The first problem decides the result. A passed test keeps the data of its last chat, which name the provider.
-  const decisive =
-    results.find(({ status }) => status !== 'pass') ?? results.findLast(({ factors }) => factors !== undefined) ?? results[0];
-  const untested = steps.find(({ step, calls: sent }) => sent.length === 0 && test.spec.steps.includes(step))?.step;
-  if (decisive === undefined || (decisive.status === 'pass' && untested !== undefined))
-    return notApplicable('inconclusive', `the step at line ${(untested ?? test.spec).at.line} has no node to run on`);
+  // The first problem decides the result. A passed test keeps the data of its last chat, whose labels (`factors`) name the provider.
+  const firstProblem = results.find(({ status }) => status !== 'pass');
+  const lastChat = results.findLast(({ factors }) => factors !== undefined);
+  const decisive = firstProblem ?? lastChat ?? results[0];
+  const mainSteps = steps.filter(({ step }) => test.spec.steps.includes(step));
+  const stepWithoutTarget = mainSteps.find((mainStep) => mainStep.calls.length === 0)?.step;
+  if (decisive === undefined || (decisive.status === 'pass' && stepWithoutTarget !== undefined))
+    return notApplicable('inconclusive', `the step at line ${(stepWithoutTarget ?? test.spec).at.line} has no node to run on`);
   const failedProviders = uniq(calls.flatMap(({ data }) => data.failedProviders ?? []));
   return {
     ...decisive,
@@ -78,12 +86,18 @@ function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
     steps.push({ step, calls });
     if (!calls.every(hasPassed)) break;
   }
-  for (const step of run.hasSent ? spec.cleanup : []) if (run.canRun(step)) steps.push({ step, calls: yield* run.run(step) });
+  const cleanupSteps = run.hasSent ? spec.cleanup : [];
+  for (const step of cleanupSteps) {
+    if (!run.canRun(step)) continue;
+    const calls = yield* run.run(step);
+    steps.push({ step, calls });
+  }
+  // Nodes may still cache configuration that the cleanup has deleted.
   yield* run.reloadTestUser();
   return summarize(test, steps);
 }
 
-/** Runs one test: a spec for one identity on one target. With `passes: 2 of 3` it stops repeating as soon as the result is certain. */
+/** Runs a test. A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */
 export function* runTest(test: SpecTest): Judging<SpecResult> {
   const { needed, attempts } = test.spec.passes ?? { needed: 1, attempts: 1 };
   const passed: SpecResult[] = [];
@@ -91,10 +105,12 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
   for (let attempt = 1; ; attempt++) {
     const result = yield* runAttempt(test, attempt);
     const lastFailure = failed.at(-1);
-    // The runner does not repeat a call that failed at a provider, so that failure is the result.
+    // The runner skips an attempt that could put a failing provider into cooldown. The previous failure is then the result.
     if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;
-    if (attempts === 1 || (result.status !== 'pass' && result.status !== 'fail')) return result;
-    (result.status === 'pass' ? passed : failed).push(result);
+    const isConclusive = result.status === 'pass' || result.status === 'fail';
+    if (attempts === 1 || !isConclusive) return result;
+    if (result.status === 'pass') passed.push(result);
+    else failed.push(result);
     const count = `${passed.length} of ${attempt} attempts passed`;
     if (passed.length === needed)
       return failed.length === 0 ? result : { ...result, reason: `${count}; ${failed[0]?.reason}`, flaky: true };

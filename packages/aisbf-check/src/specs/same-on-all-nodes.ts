@@ -16,7 +16,10 @@ import type { StepCall } from './step-call.js';
 import { comparedNodes } from './targets.js';
 import { fillExpression } from './variables.js';
 
-/** Builds the same call for any target. */
+// Evaluates `sameOnAllNodes`, an expectation in a spec (a test that the user wrote): a value in the response must be equal on all nodes.
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+
+/** Builds the call (one step, sent to one node or to the balancer) for the given target. */
 export type CallFor = (to: Destination) => StepCall;
 
 const MAX_LISTED = 3;
@@ -30,7 +33,7 @@ function valueIn({ response }: CallResult, expression: string): Json {
   return projection !== undefined && 'value' in projection ? projection.value : null;
 }
 
-interface Subject {
+interface ComparedStep {
   readonly call: StepCall;
   readonly callFor: CallFor;
   readonly expression: string;
@@ -38,27 +41,31 @@ interface Subject {
 
 /** Sends the step to every node and groups the values. Tests with the same requests share the result, which avoids quadratic work. */
 const comparisonOf = shared(
-  ({ call, expression }: Subject) => JSON.stringify([call.id, call.identity, expression]),
+  ({ call, expression }: ComparedStep) => JSON.stringify([call.id, call.identity, expression]),
   function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
     const values = yield* together(
       comparedNodes(ctx, call.spec).map(function* (node) {
-        const called = yield* judgeCall({ ...callFor({ kind: 'node', id: node }), pauseMs: undefined });
+        const callResult = yield* judgeCall({ ...callFor({ kind: 'node', id: node }), pauseMs: undefined });
         // A node that returns an error fails its own test, and is excluded from the comparison.
-        const hasValue = called.result.status === 'pass' || called.result.code === 'too-slow' || called.result.data.status === 200;
-        return hasValue ? [{ node, value: valueIn(called, expression) }] : [];
+        const hasValue =
+          callResult.result.status === 'pass' || callResult.result.code === 'too-slow' || callResult.result.data.status === 200;
+        return hasValue ? [{ node, value: valueIn(callResult, expression) }] : [];
       }),
     );
     return compareValues(values.flat(), values.length);
   },
 );
 
-function evaluateAgreement(value: Json, expression: string, { asked, answered, groups }: Comparison): Evaluation {
+/** Compares one target's value with that of the majority. `groups` holds the nodes by value, largest first. Returns undefined on a match. */
+function evaluateAgreement(value: Json, expression: string, comparison: Comparison): Evaluation {
+  const { asked: nodeCount, answered: valueCount, groups } = comparison;
   const [largest] = groups;
-  if (largest === undefined || (answered < 2 && asked > 1))
-    return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
+  const lacksSecondValue = valueCount < 2 && nodeCount > 1;
+  if (largest === undefined || lacksSecondValue) return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
   // A misspelt expression gives null on every node.
   if (groups.length === 1 && largest.value === null) return mismatch(`a value of ${expression} to compare`, 'none');
-  if (largest.nodes.length * 2 <= answered) {
+  const hasMajority = largest.nodes.length * 2 > valueCount;
+  if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
     return mismatch(`${expression} to be the same on all nodes`, values.join('; '));
   }
@@ -70,20 +77,22 @@ function evaluateAgreement(value: Json, expression: string, { asked, answered, g
   return { ...differences, diff: { expected: largest.value, received: value } };
 }
 
-function* judgeAgreement(called: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
+function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
   for (const assertion of call.step.expect) {
     if (assertion.kind !== 'sameOnAllNodes') continue;
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
-    const evaluation = evaluateAgreement(valueIn(called, expression), expression, comparison);
-    if (evaluation !== undefined) return locatedAt(withEvaluation(called.result, evaluation, 'differs'), call.spec, assertion.at);
+    const evaluation = evaluateAgreement(valueIn(callResult, expression), expression, comparison);
+    if (evaluation !== undefined) return locatedAt(withEvaluation(callResult.result, evaluation, 'differs'), call.spec, assertion.at);
   }
-  return called.result;
+  return callResult.result;
 }
 
 /** Sends a step of a spec to one target and evaluates it. For `sameOnAllNodes`, the target must return the value that most nodes return. */
 export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
   const call = callFor(to);
-  const called = yield* judgeCall(call);
-  return called.result.status === 'pass' ? { ...called, result: yield* judgeAgreement(called, call, callFor) } : called;
+  const callResult = yield* judgeCall(call);
+  if (callResult.result.status !== 'pass') return callResult;
+  const result = yield* judgeAgreement(callResult, call, callFor);
+  return { ...callResult, result };
 }

@@ -3,6 +3,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { SPECS_CHECK, type Spec } from '../model/spec.js';
 import { checksByShortForm } from './short-forms.js';
 
+/** Selects specs (the user's own tests) by name, by tag, or by both. */
 export interface SpecFilter {
   readonly specs?: readonly string[] | undefined;
   readonly tags?: readonly string[] | undefined;
@@ -15,9 +16,16 @@ export function selectedSpecs(all: readonly Spec[] | undefined, { specs, tags }:
   return specs === undefined ? tagged : tagged.filter((name) => specs.includes(name));
 }
 
-/** Returns the ids of the checks that run the named specs. A name may also be a short form: an entry of `routes` or `consistency`. */
+/**
+ * Returns the ids of the checks that run the named tests. One check, `SPECS_CHECK`, runs all specs. But a name may also refer to an item of
+ * `routes` or `consistency` in the cluster file (a short form), which other checks run.
+ */
 export function checksOfSpecs(cluster: Cluster | undefined, names: readonly string[]): readonly string[] {
-  const checks = uniq(names.flatMap((name) => (cluster && checksByShortForm(cluster).get(name)) ?? SPECS_CHECK));
+  const checksOfName = (name: string): readonly string[] => {
+    const shortFormChecks = cluster && checksByShortForm(cluster).get(name);
+    return shortFormChecks ?? [SPECS_CHECK];
+  };
+  const checks = uniq(names.flatMap(checksOfName));
   // An empty list would select every check.
   return checks.length === 0 ? [SPECS_CHECK] : checks;
 }

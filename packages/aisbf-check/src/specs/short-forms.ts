@@ -4,14 +4,14 @@ import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
 /*
- * A short form is an entry of `routes` or `consistency` in the cluster file. Built-in checks test it, but it is selected and reported
- * like a spec. This file maps between short forms and those checks.
+ * A spec is a test that the user writes. A short form is a shorter way to write a common test: an item of `routes` or `consistency` in the
+ * cluster file. Built-in checks test it, but it is selected and reported like a spec. This file maps between short forms and those checks.
  */
 
 const CONSISTENCY_CHECK = 'consistency';
 const CHAT_CHECK = 'route-matrix';
 
-/** These keys of a route's `expect` have test cases of their own. The chat's test case covers all other keys. */
+/** Maps each check to the key of a route's `expect` that it tests. `CHAT_CHECK` tests all other keys. */
 const KEY_OF_CHECK: ReadonlyMap<string, keyof Route['expect']> = new Map([
   ['latency', 'maxLatencyMs'],
   ['cost', 'maxTokens'],
@@ -23,10 +23,11 @@ export const consistencySpecName = (id: string): string => `consistency ${id}`;
 
 function checksOfRoute({ expect }: Route): readonly string[] {
   const isDeclared = (key: keyof Route['expect']): boolean => expect[key] !== undefined && expect[key] !== false;
-  return [CHAT_CHECK, ...[...KEY_OF_CHECK].flatMap(([check, key]) => (isDeclared(key) ? check : []))];
+  const declaredChecks = [...KEY_OF_CHECK].filter(([, key]) => isDeclared(key)).map(([check]) => check);
+  return [CHAT_CHECK, ...declaredChecks];
 }
 
-/** Maps the spec name of each route and consistency item to the checks that its test ids begin with. */
+/** Maps the name of each short form to the ids of the checks that test it. The map is computed once for each cluster. */
 export const checksByShortForm = oncePer(
   ({ routes, consistency }: Cluster): ReadonlyMap<string, readonly string[]> =>
     new Map([
@@ -36,26 +37,26 @@ export const checksByShortForm = oncePer(
 );
 
 /** Returns the name of the spec or short form that a test case is about. It is undefined for the other built-in checks. */
-export function specNameOf({ check, route = '', part = '' }: TestCase): string | undefined {
-  if (check === SPECS_CHECK) return part;
-  if (check === CONSISTENCY_CHECK) return consistencySpecName(part);
+export function specNameOf({ check, route = '', part: itemName = '' }: TestCase): string | undefined {
+  if (check === SPECS_CHECK) return itemName;
+  if (check === CONSISTENCY_CHECK) return consistencySpecName(itemName);
   return check === CHAT_CHECK || KEY_OF_CHECK.has(check) ? routeSpecName(route) : undefined;
 }
 
-/** Works like {@link specNameOf}, but returns undefined for a stream that the route does not declare. The check `streaming` tests those as well. */
+/**
+ * Works like {@link specNameOf}, but returns undefined if the short form did not ask for this check. For example, the check `streaming` also
+ * tests routes that do not expect `streaming`.
+ */
 export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string | undefined {
   const name = specNameOf(testCase);
-  const isDeclared =
-    testCase.check === SPECS_CHECK ||
-    checksByShortForm(cluster)
-      .get(name ?? '')
-      ?.includes(testCase.check) === true;
-  return isDeclared ? name : undefined;
+  if (name === undefined || testCase.check === SPECS_CHECK) return name;
+  const declaredChecks = checksByShortForm(cluster).get(name) ?? [];
+  return declaredChecks.includes(testCase.check) ? name : undefined;
 }
 
 /**
- * Returns the key of the short form that a failed test case is about, if it is about one.
- * @param unmet the key of the unmet expectation, from the result of a chat
+ * Returns the YAML key of a short form whose expectation a failed test case did not meet, such as `maxLatencyMs`, if that key is known.
+ * @param unmet the key that the result of a failed chat names, if any
  */
 export function failedKeyOf({ check }: TestCase, unmet: unknown): string | undefined {
   if (check === CONSISTENCY_CHECK) return 'expect';

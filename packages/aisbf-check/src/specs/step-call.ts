@@ -4,7 +4,7 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';
 import type { Variables } from './variables.js';
 
-/** One test: a spec for one identity on one target (a node or the balancer). */
+/** One test: a spec (a list of steps that the user wrote) for one identity on one target (a node or the balancer). */
 export interface SpecTest {
   readonly ctx: CheckContext;
   readonly spec: Spec;
@@ -13,25 +13,26 @@ export interface SpecTest {
   readonly origin: Destination;
 }
 
-/** One execution of a spec's step: on one target, in one attempt and one poll. */
+/** One sending of a step to one target. A step is sent again if the test is retried (an attempt) or the step is repeated (a poll). */
 export interface StepCall {
   readonly ctx: CheckContext;
   readonly spec: Spec;
   readonly step: SpecStep;
   /** The id of an identity or a dashboard account, or `nobody`. */
   readonly identity: string;
-  /** SQL and Redis steps ignore it. */
+  /** The target. SQL and Redis steps ignore it. */
   readonly to: Destination;
   readonly variables: Variables;
-  /** It is unique within the run, except that calls which differ only in their target share it. */
+  /** Identifies the call within the run. Calls that differ only in their target have the same id. */
   readonly id: string;
   readonly options: StepOptions;
+  /** How long the runner waits before it sends the request. */
   readonly pauseMs?: number | undefined;
 }
 
 /** The request whose response decides the result of a call. */
 export interface SentStep {
   readonly request: HttpRequest | ReadRequest;
-  /** The providers that a chat's route may send the prompt to, if they are known. */
+  /** For a chat: the providers that may receive the prompt, if they are known. */
   readonly members?: readonly string[] | undefined;
 }

@@ -2,18 +2,25 @@ import type { Limits } from '../cluster-file/cluster.js';
 import { chatTimeouts, LATENCY_MARGIN_MS, plainTimeouts } from '../cluster-file/timeouts.js';
 import type { SpecStep } from '../model/spec.js';
 
-export const timeLimitsOf = ({ expect }: SpecStep): readonly number[] =>
-  expect.flatMap((expected) => (expected.kind === 'maxLatencyMs' || expected.kind === 'maxFirstTokenMs' ? expected.limit : []));
+/** Returns the latency limits, in milliseconds, that a step of a spec (a test that the user wrote) expects. */
+export function timeLimitsOf({ expect }: SpecStep): readonly number[] {
+  const limitsMs: number[] = [];
+  for (const expected of expect) {
+    if (expected.kind === 'maxLatencyMs' || expected.kind === 'maxFirstTokenMs') limitsMs.push(expected.limit);
+  }
+  return limitsMs;
+}
 
 /**
- * Returns the time-out of a spec's step, or undefined if the default limits apply. The time-out exceeds the latency that the spec accepts,
- * so that a late response is measured instead of aborted.
+ * Returns the time-out of a step, or undefined if the default time-out is long enough. Unless the step sets its own, the time-out exceeds
+ * the step's latency limits, so that a late response is measured instead of aborted.
  */
 export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
   const { effect, timeoutMs } = step;
-  const accepted = timeLimitsOf(step);
-  if (timeoutMs !== undefined || accepted.length === 0) return timeoutMs;
-  const neededMs = Math.max(...accepted) + LATENCY_MARGIN_MS;
-  const { headersTimeoutMs } = effect === 'spends' ? chatTimeouts(limits, []) : plainTimeouts(limits);
+  const latencyLimitsMs = timeLimitsOf(step);
+  if (timeoutMs !== undefined || latencyLimitsMs.length === 0) return timeoutMs;
+  const neededMs = Math.max(...latencyLimitsMs) + LATENCY_MARGIN_MS;
+  const callsProvider = effect === 'spends';
+  const { headersTimeoutMs } = callsProvider ? chatTimeouts(limits, []) : plainTimeouts(limits);
   return neededMs > headersTimeoutMs.ms ? neededMs : undefined;
 }

@@ -6,38 +6,48 @@ import { NOBODY, SPECS_CHECK, type Spec, type SpecStep } from '../model/spec.js'
 import type { TestCase } from '../model/test-case.js';
 import { isStoreAction } from './send/store-request.js';
 
+// Resolves the key `on` of a spec (a test that the user wrote) and of its steps to targets: nodes, or the load balancer.
+
 const BALANCER: Destination = { kind: 'balancer' };
+
+const hasBalancer = ({ cluster }: CheckContext): boolean => cluster.entry !== undefined;
 
 const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cluster).map(({ id }) => id);
 
 /** Resolves node ids and `balancer` to targets. Draining nodes are excluded. */
 function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
   const nodes = nodeIds(ctx).filter((id) => names.includes(id));
-  const hasBalancer = names.includes('balancer') && ctx.cluster.entry !== undefined;
-  return [...nodes.map(toNode), ...(hasBalancer ? [BALANCER] : [])];
+  const includesBalancer = names.includes('balancer') && hasBalancer(ctx);
+  return [...nodes.map(toNode), ...(includesBalancer ? [BALANCER] : [])];
 }
 
 /** Returns the targets that get a test of this spec. */
 function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
   if (typeof on !== 'string') return targetsNamed(ctx, on);
-  return [...nodeIds(ctx).map(toNode), ...(on === 'all' && ctx.cluster.entry !== undefined ? [BALANCER] : [])];
+  const nodes = nodeIds(ctx).map(toNode);
+  return on === 'all' && hasBalancer(ctx) ? [...nodes, BALANCER] : nodes;
 }
 
 /** Returns the targets of a step in the test whose first step went to `origin`. An SQL or Redis step runs only once. */
 export function stepTargets(ctx: CheckContext, { on, action }: SpecStep, origin: Destination): readonly Destination[] {
   if (on === 'same' || isStoreAction(action)) return [origin];
   if (typeof on !== 'string') return targetsNamed(ctx, on);
-  return nodeIds(ctx).flatMap((id) => (on === 'others' && origin.kind === 'node' && origin.id === id ? [] : toNode(id)));
+  const isOrigin = (id: string): boolean => origin.kind === 'node' && origin.id === id;
+  const nodes = on === 'others' ? nodeIds(ctx).filter((id) => !isOrigin(id)) : nodeIds(ctx);
+  return nodes.map(toNode);
 }
 
-/** Returns the nodes that `sameOnAllNodes` compares: those that the spec names, if it names several, and otherwise all. */
+/** Returns the nodes that the expectation `sameOnAllNodes` compares: those that the spec names, if it names several, and otherwise all. */
 export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] {
-  const nodes = specTargets(ctx, spec).flatMap((to) => (to.kind === 'node' ? to.id : []));
+  const nodes = specTargets(ctx, spec)
+    .filter((to) => to.kind === 'node')
+    .map(({ id }) => id);
   return nodes.length > 1 ? nodes : nodeIds(ctx);
 }
 
 /** Returns the test cases of a spec: one for each identity and target, or only for each identity if it sends no HTTP request. */
 export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
+  // In a test case, `part` holds the name of the spec, and `entry` says whether requests go to a node directly or through the balancer.
   const tests = spec.identities.map((identity) => ({ check: SPECS_CHECK, ...(identity !== NOBODY && { identity }), part: spec.name }));
   if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return tests;
   return specTargets(ctx, spec).flatMap((to) =>

@@ -23,11 +23,15 @@ import { timeLimitsOf, timeoutOf } from './step-timeout.js';
 import { stepTargets } from './targets.js';
 import { type Variables, variablesIn } from './variables.js';
 
+// A spec is a list of steps that the user wrote. A test runs a spec for one identity, starting on one node or the balancer (its `origin`).
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+
+/** Returns the names of the `{{variables}}` that a step uses. It skips `at`, the source position, which quotes a line of the file. */
 const variablesOf = oncePer(({ action, expect }: SpecStep) => variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]));
 
 /**
  * A plain spec has one step, changes nothing, and sends the same request to every target.
- * Its tests can therefore share the responses that `sameOnAllNodes` or a balancer test needs from other nodes.
+ * Its tests can therefore share their responses, for example to compare the nodes with each other.
  */
 export const isPlain = oncePer(
   (spec: Spec): boolean =>
@@ -50,6 +54,7 @@ export class TestRun {
     const { redis } = ctx.cluster;
     const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));
     this.#test = test;
+    // The id becomes part of the request keys. Tests with the same id share their responses, because equal requests are sent only once.
     this.#id = isPlain(spec) ? `${spec.name}, attempt ${attempt}` : testId;
     this.#initialVariables = {
       ...(usesUnique && { unique: digest([ctx.seed, testId]) }),
@@ -62,7 +67,7 @@ export class TestRun {
     return this.#lastEndMs !== undefined;
   }
 
-  /** Logs in before the first step. A later login would count against a `within` deadline, and is impossible after an interruption. */
+  /** Logs in before the first step. A later login would count against a step's deadline, and a cleanup after Ctrl-C could not log in. */
   *logIn(): Judging<void> {
     const { ctx, spec, identity, origin } = this.#test;
     const logins = allStepsOf(spec).flatMap((step) => {
@@ -74,6 +79,7 @@ export class TestRun {
     yield* together([...logins, ...forReload]);
   }
 
+  /** Makes the nodes reload the test user's configuration, so that their caches forget what the test created and deleted. */
   *reloadTestUser(): Judging<void> {
     const reload = reloadAfter(this.#test);
     if (reload !== undefined && this.hasSent) yield* sendReload(this.#test.ctx, reload, this.#id);
@@ -89,6 +95,7 @@ export class TestRun {
   *run(step: SpecStep): Judging<readonly CallResult[]> {
     const { ctx, origin } = this.#test;
     const results = yield* together(
+      // On each target, `poll` repeats the step until it passes or its deadline expires. `judgeOnTarget` sends and evaluates it once.
       stepTargets(ctx, step, origin).map((to) =>
         poll(step, this.#lastEndMs, (count, pauseMs) => judgeOnTarget(to, (target) => this.#call(step, target, count, pauseMs))),
       ),
@@ -98,7 +105,7 @@ export class TestRun {
     return results;
   }
 
-  /** A step that failed may still have created something, and its cleanup needs the captured id. */
+  /** Stores the values that a step captures from its response. It does so after a failure too, because the cleanup may need a created id. */
   #capture({ captures }: SpecStep, results: readonly CallResult[]): void {
     const origin = destinationName(this.#test.origin);
     const response = (results.find(({ to }) => destinationName(to) === origin) ?? results[0])?.response;
@@ -129,6 +136,7 @@ export class TestRun {
     };
   }
 
+  /** Returns the options that tell the runner how to schedule the step's request, and which test data the request creates or removes. */
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {
     const { ctx, spec, origin } = this.#test;
     const timeoutMs = timeoutOf(ctx.cluster.limits, step);
@@ -136,15 +144,18 @@ export class TestRun {
     const isCleanup = spec.cleanup.includes(step);
     const removals = spec.cleanup.filter(({ effect }) => effect === 'mutates');
     const writes = removals.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
-    const acceptedStatuses = step.expect.flatMap((expected) => (expected.kind === 'status' ? expected.accepted : []));
+    const acceptedStatuses = step.expect.filter((expected) => expected.kind === 'status').flatMap(({ accepted }) => accepted);
+    const isFollowUp = this.hasSent || pollCount > 0;
+    const callsProvider = step.effect === 'spends';
+    const createsTestData = step.effect === 'mutates' && !isCleanup;
     return {
-      ...((this.hasSent || pollCount > 0) && { isFollowUp: true }),
+      ...(isFollowUp && { isFollowUp: true }),
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
-      ...(step.effect === 'spends' && expectsProviderError(step) && { mayFailProvider: true }),
+      ...(callsProvider && expectsProviderError(step) && { mayFailProvider: true }),
       ...(timeLimitsOf(step).length > 0 && { isTimed: true }),
       ...omitUndefined({ timeoutMs }),
       ...(secretCaptures.length > 0 && { secretCaptures }),
-      ...(step.effect === 'mutates' && !isCleanup && { writes }),
+      ...(createsTestData && { writes }),
       ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),
     };
   }

@@ -3,7 +3,10 @@ import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Matcher } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 
-/** The values of `{{name}}` in a spec. To prevent injection, each function here escapes them for their context: path, header, SQL and so on. */
+// Fills in the `{{variables}}` of a user's test when it runs. To prevent injection, each function escapes the values for their context:
+// a path, a header, a JMESPath expression, SQL and so on.
+
+/** The values of the variables, by name. */
 export type Variables = Readonly<Record<string, Json>>;
 
 const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
@@ -31,15 +34,20 @@ export function fillText(
 
 /** A string that is nothing but a variable takes the type of its value, so that a captured number stays a number. */
 export function fillJson(template: Json, variables: Variables): Json {
-  if (typeof template === 'string') return valueIn(variables, ONLY_A_VARIABLE.exec(template)?.[1] ?? '') ?? fillText(template, variables);
+  if (typeof template === 'string') {
+    const name = ONLY_A_VARIABLE.exec(template)?.[1] ?? '';
+    const typedValue = valueIn(variables, name);
+    return typedValue ?? fillText(template, variables);
+  }
   if (isJsonList(template)) return template.map((item) => fillJson(item, variables));
   if (!isJsonObject(template)) return template;
   return Object.fromEntries(Object.entries(template).map(([key, value]) => [fillText(key, variables), fillJson(value, variables)]));
 }
 
-/** A value of `.` or `..` would move the request to another path. */
+/** Encodes a value as one segment of a path. `.` and `..` are encoded too, because they would move the request to another path. */
 const pathSegment = (text: string): string => (/^\.\.?$/.test(text) ? text.replaceAll('.', '%2E') : encodeURIComponent(text));
 
+/** Fills in a URL path, and then encodes what is left of spaces, non-ASCII characters and `#`. */
 export const fillPath = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables, pathSegment).replace(/[^\x21-\x7e]|#/gu, encodeURIComponent);
 
@@ -52,19 +60,26 @@ export const fillTexts = (templates: Readonly<Record<string, string>>, variables
 
 const QUOTED_IN_JMESPATH = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`(?:[^`\\]|\\.)*`/g;
 
-/** Inside quotes a value is escaped for those quotes. Outside, a whole number stays one, and anything else becomes a quoted field name. */
+/**
+ * Fills in a JMESPath expression. Inside quotes, a value is escaped for those quotes. Outside quotes, an integer is inserted as it is,
+ * and any other value becomes a quoted field name.
+ */
 export function fillExpression(template: string, variables: Variables): string {
   const quoted = [...template.matchAll(QUOTED_IN_JMESPATH)];
   return fillText(template, variables, (text, offset) => {
-    const quote = quoted.find(({ index, 0: { length } }) => index < offset && offset < index + length)?.[0][0];
+    const enclosing = quoted.find((match) => match.index < offset && offset < match.index + match[0].length);
+    const quote = enclosing?.[0].charAt(0);
     if (quote === undefined) return /^-?\d+$/.test(text) ? text : JSON.stringify(text);
-    return quote === "'" ? text.replace(/['\\]/g, '\\$&') : JSON.stringify(text).slice(1, -1).replaceAll('`', '\\u0060');
+    if (quote === "'") return text.replace(/['\\]/g, '\\$&');
+    // Double quotes and backticks both enclose JSON.
+    const jsonEscaped = JSON.stringify(text).slice(1, -1);
+    return jsonEscaped.replaceAll('`', '\\u0060');
   });
 }
 
 const SQL_STRING_OR_VARIABLE = new RegExp(String.raw`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"|${VARIABLE.source}`, 'gs');
 
-/** `\%` and `\_` keep their backslash in MySQL, because LIKE needs it. */
+/** Removes the quotes and escapes from an SQL string literal. `\%` and `\_` keep their backslash, as in MySQL, because LIKE needs it. */
 function sqlStringValue(literal: string): string {
   const quote = literal.charAt(0);
   return literal.slice(1, -1).replace(new RegExp(String.raw`\\([^%_])|${quote}${quote}`, 'gs'), (_, escaped?: string) => escaped ?? quote);
@@ -77,14 +92,17 @@ export function bindStatement(
 ): { readonly sql: string; readonly params: readonly (string | number)[] } {
   const params: (string | number)[] = [];
   const sql = template.replace(SQL_STRING_OR_VARIABLE, (written, name?: string) => {
-    if (name === undefined && !written.includes('?') && variablesIn(written).length === 0) return written;
-    const value = name === undefined ? fillText(sqlStringValue(written), variables) : fillJson(written, variables);
+    const isLiteral = name === undefined;
+    const needsParameter = !isLiteral || written.includes('?') || variablesIn(written).length > 0;
+    if (!needsParameter) return written;
+    const value = isLiteral ? fillText(sqlStringValue(written), variables) : fillJson(written, variables);
     params.push(typeof value === 'number' ? value : asText(value));
     return '?';
   });
   return { sql, params };
 }
 
+/** Fills in the conditions that an expected value must meet. */
 export function fillMatcher(matcher: Matcher, variables: Variables): Matcher {
   const { equals, matches, contains, oneOf, length, not } = matcher;
   return {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { type Behaviour, behaviourSchema, nearestKind } from '../upstreams/behaviour.js';
 
-/** One `--behave` option. Without `provider`, it applies to every provider. */
+/** One `--behave` option, which tells the fake AI providers how to respond. Without `provider`, it applies to every provider. */
 export interface ProviderBehaviour {
   readonly provider?: string | undefined;
   readonly behaviour: Behaviour;
@@ -17,7 +17,10 @@ function toBehaviourInput(kind: string, value: string | undefined): unknown {
   return kind === 'same-text' ? { kind, text: value } : { kind };
 }
 
-/** Parses the value of one `--behave` option. @throws InvalidArgumentError if it is not a valid behaviour */
+/**
+ * Parses the value of one `--behave` option, which has the form `[PROVIDER=]KIND[:VALUE]`.
+ * @throws InvalidArgumentError if it is not a valid behaviour
+ */
 export function readBehaviour(text: string): ProviderBehaviour {
   const [, provider, kind = '', value] = /^(?:([^=:]+)=)?([^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const { data } = behaviourSchema.safeParse(toBehaviourInput(kind, value));

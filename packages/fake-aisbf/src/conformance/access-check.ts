@@ -1,9 +1,12 @@
 import { type Reply, statusAndBody } from './behaviour.js';
 import type { Release } from './releases.js';
 
-/** The result of the access check, a `GET /health` with the user's global token. A node is compared with releases only if it is `open`. */
+/**
+ * Before a node is compared with recorded AISBF releases, an access check sends `GET /health` with the global token that the user gave.
+ * This type is the result of that check. The comparison goes ahead only if the result is `open`.
+ */
 export type Door =
-  /** The token was accepted, or the response matches no release, which the comparison will show. */
+  /** The token was accepted, or the response is unexpected in a way that the comparison will report. */
   | 'open'
   | 'token-unknown'
   | 'token-of-a-user'
@@ -18,6 +21,7 @@ export type Door =
 
 /** Classifies the response to the access check, first by comparing it with the recorded responses of the releases. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
+  // Each id names a recorded `GET /health`: with a global token, an unknown token (stranger), a user's token, or no token (nobody).
   const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
   if (matchesRecorded('health-global')) return 'open';
   if (matchesRecorded('health-stranger')) return 'token-unknown';

@@ -1,3 +1,5 @@
+// The types of the conformance tests, which compare the responses of a node with those recorded from AISBF releases.
+
 /** The token that a request carries: none (`nobody`), an unknown one (`stranger`), a global one, or a user's token from the database. */
 export type Asker = 'nobody' | 'stranger' | 'global' | 'user';
 
@@ -32,14 +34,14 @@ export interface Behaviour {
   /** The sections of `docs/internals/aisbf` that document it. */
   readonly citation: string;
   readonly request: Request;
-  /** Returns the response without cluster-specific details, or undefined if the cluster has nothing configured that shows the behaviour. */
+  /** Normalises the response by removing cluster-specific details. Returns undefined if the cluster has nothing configured to test. */
   show(reply: Reply): string | undefined;
 }
 
 /** Formats the status and the unchanged body. */
 export const statusAndBody = ({ status, text }: Reply): string => (text === '' ? String(status) : `${status} ${text}`);
 
-type Part = Pick<Behaviour, 'id' | 'title' | 'citation' | 'request'>;
+type Definition = Pick<Behaviour, 'id' | 'title' | 'citation' | 'request'>;
 
 /** Defines a behaviour. The default `show` suits responses that contain nothing cluster-specific. */
-export const behaviour = (part: Part, show: Behaviour['show'] = statusAndBody): Behaviour => ({ ...part, show });
+export const behaviour = (definition: Definition, show: Behaviour['show'] = statusAndBody): Behaviour => ({ ...definition, show });

@@ -1,6 +1,8 @@
 import { type Dispatcher, request } from 'undici';
 import type { Asker, Behaviour, Reply, Request } from './behaviour.js';
 
+// Sends the requests of the conformance tests (behaviours), which compare a node with recorded AISBF releases.
+
 /** The address and credentials of the node under test. */
 export interface Node {
   /** The base URL, without a trailing slash. */
@@ -24,6 +26,7 @@ export function hasCredentialsFor(node: Node, { request: { as } }: Behaviour): b
   return as !== 'user' || node.user !== undefined;
 }
 
+/** Returns the token for a kind of caller. A `stranger` has an unknown token, and `nobody` has none. */
 function tokenOf(node: Node, as: Asker): string | undefined {
   if (as === 'stranger') return UNKNOWN_TOKEN;
   if (as === 'global') return node.token;
@@ -49,7 +52,8 @@ function tryParseJson(text: string): unknown {
 
 /** Masks our tokens, in case a node includes one in its response. */
 function redactTokens(node: Node, text: string): string {
-  return [node.token, node.user?.token ?? ''].filter((token) => token !== '').reduce((rest, token) => rest.replaceAll(token, '***'), text);
+  const tokens = [node.token, node.user?.token ?? ''].filter((token) => token !== '');
+  return tokens.reduce((masked, token) => masked.replaceAll(token, '***'), text);
 }
 
 const first = (value: string | string[] | undefined): string | undefined => (Array.isArray(value) ? value[0] : value);
@@ -80,7 +84,8 @@ export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
 }
 
 /**
- * Sends the request of a behaviour and returns the normalised response. Returns undefined if the node has nothing configured that shows it.
+ * Sends the request of a behaviour and returns the response, normalised by the behaviour's `show`.
+ * Returns undefined if the node has nothing configured to test the behaviour with.
  * @throws if the node does not respond
  */
 export async function seen(node: Node, { request: wanted, show }: Behaviour): Promise<string | undefined> {

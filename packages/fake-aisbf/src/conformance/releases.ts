@@ -6,9 +6,9 @@ export interface Release {
   readonly name: string;
   readonly release: string;
   readonly repaired: boolean;
-  /** Maps the id of each behaviour to its normalised response. */
+  /** Maps the id of each read-only conformance test (behaviour) to its normalised response. */
   readonly behaviours: Readonly<Record<string, string>>;
-  /** The results of the contract suite, by topic and then by test. */
+  /** The results of the full contract test suite, by topic and then by test. */
   readonly suite: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
@@ -18,11 +18,11 @@ export const releaseName = ({ release, repaired }: Pick<Release, 'release' | 're
 
 /** Returns every recorded release, oldest first. */
 export const knownReleases = (): readonly Release[] =>
-  readReleases().flatMap(({ release, seen, seenRepaired }) =>
-    [
-      { release, repaired: false, seen },
-      { release, repaired: true, seen: seenRepaired },
-    ].flatMap(({ seen: recorded, ...variant }) =>
-      recorded === undefined ? [] : [{ name: releaseName(variant), ...variant, ...recorded }],
-    ),
-  );
+  readReleases().flatMap(({ release, seen: recordedAsShipped, seenRepaired: recordedAfterRepair }) => {
+    const variants: Release[] = [];
+    const asShipped = { release, repaired: false };
+    const afterRepair = { release, repaired: true };
+    if (recordedAsShipped !== undefined) variants.push({ name: releaseName(asShipped), ...asShipped, ...recordedAsShipped });
+    if (recordedAfterRepair !== undefined) variants.push({ name: releaseName(afterRepair), ...afterRepair, ...recordedAfterRepair });
+    return variants;
+  });

@@ -2,35 +2,43 @@ import type { Behaviour } from './behaviour.js';
 import { type Node, responseOf } from './node-client.js';
 import type { Sight } from './verify.js';
 
+// A behaviour is a conformance test: a request, and a `show` function that normalises the response. A `Sight` is the observation of one
+// behaviour on a node, with the normalised response in `seen`. This file checks that the node gives the same response every time.
+
 /** A load balancer rarely alternates between more nodes than this. */
 const REPETITIONS = 3;
 
 /** Returns whether repeated requests get the same response. A failed request does not count as a difference. */
-async function isSteady(node: Node, { request, show }: Behaviour, seen: string): Promise<boolean> {
+async function isSteady(node: Node, { request, show }: Behaviour, firstResponse: string): Promise<boolean> {
   for (let time = 0; time < REPETITIONS; time += 1) {
-    const shown = await responseOf(node, request).then(show, () => seen);
-    if (shown !== seen) return false;
+    const response = await responseOf(node, request).then(show, () => firstResponse);
+    if (response !== firstResponse) return false;
   }
   return true;
 }
 
 /**
- * Repeats the requests of the behaviours in `ids`, which differ from a release, and marks those whose response varies as `unsteady`.
+ * Repeats the requests whose responses differed from a recorded AISBF release (`ids`), and marks varying responses as `unsteady`.
  * A varying response means that the address leads to several nodes, so the difference cannot be attributed to the node under test.
  */
 export async function steadied(
   node: Node,
   behaviours: readonly Behaviour[],
-  sights: readonly Sight[],
+  observations: readonly Sight[],
   ids: ReadonlySet<string>,
 ): Promise<readonly Sight[]> {
-  const kept: Sight[] = [];
-  for (const sight of sights) {
-    const behaviour = behaviours.find(({ id }) => id === sight.id);
-    const needsRepeat = sight.seen !== undefined && behaviour !== undefined && ids.has(sight.id);
-    if (needsRepeat && !(await isSteady(node, behaviour, sight.seen)))
-      kept.push({ ...sight, seen: undefined, gap: 'unsteady', why: `${sight.seen}, and something else at a second request` });
-    else kept.push(sight);
+  const results: Sight[] = [];
+  for (const observation of observations) {
+    const behaviour = behaviours.find(({ id }) => id === observation.id);
+    const needsRepeat = observation.seen !== undefined && behaviour !== undefined && ids.has(observation.id);
+    if (needsRepeat && !(await isSteady(node, behaviour, observation.seen)))
+      results.push({
+        ...observation,
+        seen: undefined,
+        gap: 'unsteady',
+        why: `${observation.seen}, and something else at a second request`,
+      });
+    else results.push(observation);
   }
-  return kept;
+  return results;
 }

@@ -2,7 +2,10 @@ import type { Asker, Behaviour } from './behaviour.js';
 import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Release } from './releases.js';
 
-/** The reason why a behaviour could not be observed. */
+// Finds the AISBF release that a node resembles most. A behaviour is one conformance test: a request whose normalised response is compared
+// with the response that was recorded from each release.
+
+/** The reason why a behaviour could not be observed. `none-here`: nothing is configured to test it with. `limited`: a rate limit. */
 export type Gap = 'needs-user' | 'none-here' | 'limited' | 'no-answer' | 'given-up' | 'unsteady';
 
 /** The observation of one behaviour. `seen` is the normalised response; if it is undefined, `gap` and `why` give the reason. */
@@ -44,39 +47,45 @@ export async function look(
   behaviours: readonly Behaviour[],
   onObserved: (sight: Sight) => void = () => undefined,
 ): Promise<readonly Sight[]> {
-  const sights: Sight[] = [];
+  const observations: Sight[] = [];
   let consecutiveFailures = 0;
   for (const behaviour of behaviours) {
-    const sight =
+    const observation =
       consecutiveFailures < MAX_CONSECUTIVE_FAILURES
         ? await observe(node, behaviour)
-        : gapOf(behaviour, 'given-up', 'skipped: the node no longer responds');
-    if (sight.gap === 'no-answer') consecutiveFailures += 1;
-    else if (sight.seen !== undefined) consecutiveFailures = 0;
-    sights.push(sight);
-    onObserved(sight);
+        : notObserved(behaviour, 'given-up', 'skipped: the node no longer responds');
+    if (observation.gap === 'no-answer') consecutiveFailures += 1;
+    else if (observation.seen !== undefined) consecutiveFailures = 0;
+    observations.push(observation);
+    onObserved(observation);
   }
-  return sights;
+  return observations;
 }
 
-const identify = ({ id, title, citation, request: { as } }: Behaviour) => ({ id, title, citation, as });
-const gapOf = (behaviour: Behaviour, gap: Gap, why: string): Sight => ({ ...identify(behaviour), seen: undefined, gap, why });
+const describeBehaviour = ({ id, title, citation, request: { as } }: Behaviour) => ({ id, title, citation, as });
+const notObserved = (behaviour: Behaviour, gap: Gap, why: string): Sight => ({
+  ...describeBehaviour(behaviour),
+  seen: undefined,
+  gap,
+  why,
+});
 
 async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
-  if (!hasCredentialsFor(node, behaviour)) return gapOf(behaviour, 'needs-user', 'needs a user: --user-token and --username');
+  if (!hasCredentialsFor(node, behaviour)) return notObserved(behaviour, 'needs-user', 'needs a user: --user-token and --username');
   try {
     const reply = await responseOf(node, behaviour.request);
     // None of these requests reaches a provider, so a 429 means that we are being rate-limited.
-    if (reply.status === 429) return gapOf(behaviour, 'limited', 'it rate-limits requests (429)');
-    const shown = behaviour.show(reply);
-    return shown === undefined
-      ? gapOf(behaviour, 'none-here', 'the node has nothing configured to test it with')
-      : { ...identify(behaviour), seen: shown };
+    if (reply.status === 429) return notObserved(behaviour, 'limited', 'it rate-limits requests (429)');
+    const normalised = behaviour.show(reply);
+    return normalised === undefined
+      ? notObserved(behaviour, 'none-here', 'the node has nothing configured to test it with')
+      : { ...describeBehaviour(behaviour), seen: normalised };
   } catch (error) {
-    return gapOf(behaviour, 'no-answer', error instanceof Error ? error.message : String(error));
+    return notObserved(behaviour, 'no-answer', error instanceof Error ? error.message : String(error));
   }
 }
 
+/** Returns the node's response to `GET /health` with an unknown token. */
 const unknownTokenResponse = (sights: readonly Sight[]): string | undefined => sights.find(({ id }) => id === 'health-stranger')?.seen;
 
 /** Returns whether the node responds to the user's token as it does to an unknown token. */
@@ -87,19 +96,21 @@ export function userUnknown(sights: readonly Sight[]): boolean {
 
 /** Compares a node with a release. Behaviours that were not observed on both are ignored. */
 export function compareWith({ name, behaviours }: Release, sights: readonly Sight[]): Likeness {
-  const compared = sights.flatMap(({ id, title, citation, as, seen: now }) => {
+  const compared = sights.flatMap(({ id, title, citation, as: caller, seen: actual }) => {
     const expected = behaviours[id];
-    return now === undefined || expected === undefined ? [] : [{ as, departure: { id, title, citation, expected, seen: now } }];
+    if (actual === undefined || expected === undefined) return [];
+    return [{ caller, responses: { id, title, citation, expected, seen: actual } }];
   });
-  const departing = compared.filter(({ departure: { expected, seen } }) => expected !== seen);
-  const refused = unknownTokenResponse(sights);
-  const otherDifferences = departing.filter(({ as, departure: { seen } }) => as !== 'user' || seen !== refused).length;
+  const differing = compared.filter(({ responses }) => responses.expected !== responses.seen);
+  const rejection = unknownTokenResponse(sights);
+  const userRejections = differing.filter(({ caller, responses }) => caller === 'user' && responses.seen === rejection).length;
+  const otherDifferences = differing.length - userRejections;
   return {
     name,
-    same: compared.length - departing.length,
+    same: compared.length - differing.length,
     of: compared.length,
-    departures: departing.map(({ departure }) => departure),
-    facts: otherDifferences + (otherDifferences < departing.length ? 1 : 0),
+    departures: differing.map(({ responses }) => responses),
+    facts: otherDifferences + Math.min(userRejections, 1),
   };
 }
 

@@ -12,7 +12,9 @@ export interface PortHold {
 
 /** An outgoing connection may have taken the port while it was not reserved. It should have ended within this time. */
 const PORT_BUSY_TIMEOUT_MS = 10_000;
+const RETRY_PAUSE_MS = 50;
 
+/** Connects, and retries while the requested local port is in use. */
 async function dialWithRetries(options: Parameters<typeof dial>[0]): Promise<Socket> {
   const deadline = Date.now() + PORT_BUSY_TIMEOUT_MS;
   for (;;) {
@@ -21,7 +23,7 @@ async function dialWithRetries(options: Parameters<typeof dial>[0]): Promise<Soc
     } catch (error) {
       const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
       if (options.localPort === undefined || !isTaken || Date.now() > deadline) throw error;
-      await sleep(50);
+      await sleep(RETRY_PAUSE_MS);
     }
   }
 }
@@ -35,17 +37,17 @@ async function dial(options: { host: string; port: number; localAddress: string;
 const PORT_RANGE = '/proc/sys/net/ipv4/ip_local_port_range';
 /** This is more ports than the containers of one test run publish. */
 const PORTS_LEFT_TO_DOCKER = 4_096;
-const MAX_DRAWS = 50;
+const MAX_PORT_TRIES = 50;
 
 /**
- * Connects from a port that Docker will not use soon. Docker publishes ports in order, from the bottom of the ephemeral range, and binds them
- * as a server does, so our reservation would not stop it.
+ * Connects from a free port that Docker will not use soon. Docker publishes ports in order, from the bottom of the ephemeral range, and can
+ * take a port even if we have reserved it. So this reconnects until the system assigns a port that is high enough.
  */
 async function dialAboveDockerPorts(options: Parameters<typeof dial>[0]): Promise<Socket> {
   const range = await readFile(PORT_RANGE, 'utf8').catch(() => undefined); // Only Linux has it.
   const lowest = range === undefined ? 0 : Number.parseInt(range, 10) + PORTS_LEFT_TO_DOCKER;
   let socket = await dialWithRetries(options);
-  for (let draws = 1; draws < MAX_DRAWS && (socket.localPort ?? 0) < lowest; draws++) {
+  for (let tries = 1; tries < MAX_PORT_TRIES && (socket.localPort ?? 0) < lowest; tries++) {
     socket.on('error', () => undefined).resetAndDestroy();
     socket = await dialWithRetries(options);
   }
@@ -60,14 +62,14 @@ async function dialAboveDockerPorts(options: Parameters<typeof dial>[0]): Promis
  * @param host an address of this machine
  */
 export async function holdPort(port?: number, host: string = LOOPBACK): Promise<PortHold> {
-  const sink = createServer((socket) => socket.on('error', () => undefined).unref());
-  sink.unref();
-  sink.listen(0, host);
-  await once(sink, 'listening');
-  const from = { host, port: portOf(sink.address()), localAddress: host };
+  const peerServer = createServer((socket) => socket.on('error', () => undefined).unref());
+  peerServer.unref();
+  peerServer.listen(0, host);
+  await once(peerServer, 'listening');
+  const from = { host, port: portOf(peerServer.address()), localAddress: host };
   const holding = port === undefined ? dialAboveDockerPorts(from) : dialWithRetries({ ...from, localPort: port });
   const socket = await holding.catch((cause: unknown) => {
-    sink.close();
+    peerServer.close();
     throw new Error(`Failed to hold port ${port}: it is in use. Please free it or choose another.`, { cause });
   });
   socket.on('error', () => undefined).unref();
@@ -77,7 +79,7 @@ export async function holdPort(port?: number, host: string = LOOPBACK): Promise<
     port: held,
     release() {
       socket.resetAndDestroy();
-      sink.close();
+      peerServer.close();
     },
   };
 }

@@ -11,6 +11,7 @@ import { mcpRoutes } from './routes-mcp.js';
 import { mediaRoutes } from './routes-media.js';
 import { NotAuthenticated } from './user-listings.js';
 
+/** Adds the CORS headers that released AISBF sends. */
 const withVary = (response: Response, origin: string | undefined): Response => {
   // Every response from the router varies by origin. Some chat responses have already set `Vary: Cookie`.
   response.headers.set('vary', ['Origin', response.headers.get('vary')].filter(Boolean).join(', '));
@@ -41,6 +42,7 @@ function addFallbackRoutes(app: Hono<Env>): void {
   for (const { path, method } of app.routes) {
     if (method !== 'ALL') methods.set(path, (methods.get(path) ?? new Set()).add(method));
   }
+  // A released node knows this path for POST only, so a GET gets 405. The fake does not implement the POST.
   methods.set('/api/providers', new Set(['POST']));
   for (const [path, allowed] of methods) {
     app.all(path, () => Response.json({ detail: 'Method Not Allowed' }, { status: 405, headers: { allow: [...allowed].join(', ') } }));
@@ -52,18 +54,22 @@ function addFallbackRoutes(app: Hono<Env>): void {
 export function makeApp(node: FakeNode): Hono<Env> {
   const app = new Hono<Env>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
+  // The `playbook` contract imitates AISBF as it is documented, where `/health` needs no token.
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
   app.use('*', async (c, next) => {
+    // Waits while another request blocks the node, as a synchronous provider call does in released AISBF.
     await node.gate.pass();
     const { method, path } = c.req;
     const authorization = c.req.header('authorization') ?? '';
     const decision = await authorize({ method, path, authorization }, settings, node.database);
     if (!decision.isAllowed) return Response.json({ error: decision.error }, { status: decision.status });
     const { session } = decision;
+    // Imitates a known bug (quirk): the check of the account tier crashes for every user who has a tier.
     if (session.userId !== null && node.quirks.has('tier-fails') && !isTierExempt({ method, path })) {
       if (await node.database.hasTier(session.userId)) throw new Error("'DatabaseManager' object has no attribute 'get_user_usage'");
     }
-    const limited = limiter.check(path, authorization || (c.req.header('x-forwarded-for') ?? 'anybody'));
+    const clientKey = authorization || (c.req.header('x-forwarded-for') ?? 'anybody');
+    const limited = limiter.check(path, clientKey);
     if (limited) {
       const body = { error: 'Too many requests', retry_after: limited.retryAfter };
       return Response.json(body, { status: 429, headers: { 'retry-after': String(limited.retryAfter) } });

@@ -2,6 +2,8 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Caller } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
 
+// Authenticates requests to the fake node as released AISBF does. Global tokens come from the configuration, and users' tokens from the database.
+
 /** The identity of an accepted request. */
 export interface Session extends Caller {
   readonly isGlobalToken: boolean;
@@ -42,8 +44,10 @@ function constantTimeEqual(a: string, b: string): boolean {
 
 /** A user's token is valid only on that user's paths (the name is case-sensitive), and only within its scope. */
 function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
-  const [, kind, u, username] = path.split('/');
-  if (u !== 'u' || (kind !== 'api' && kind !== 'mcp')) return refuse(403, 'User tokens cannot access global endpoints.');
+  // A user's paths are `/api/u/NAME/...` and `/mcp/u/NAME/...`.
+  const [, kind, userMarker, username] = path.split('/');
+  const isUserPath = userMarker === 'u' && (kind === 'api' || kind === 'mcp');
+  if (!isUserPath) return refuse(403, 'User tokens cannot access global endpoints.');
   if (owner.username !== username) return refuse(403, 'You can only access your own user-specific endpoints.');
   if (kind === 'mcp' && owner.scope === 'api') return refuse(403, 'This token does not have MCP access.');
   if (kind === 'api' && owner.scope === 'mcp') return refuse(403, 'This token does not have API access.');

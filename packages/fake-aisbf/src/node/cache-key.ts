@@ -2,6 +2,9 @@ import { createHash } from 'node:crypto';
 import { isList, isObject, type Json, textOf } from './json.js';
 import { dumps, floatText, repr, roundHalfEven } from './python.js';
 
+// Released AISBF is written in Python. `repr`, `dumps` and `floatText` format values as Python does, so that the cache keys are identical.
+
+/** The parts of a chat request that its key in the response cache depends on. */
 export interface CacheKeyInput {
   /** The provider's endpoint for a direct call, '' for rotations and autoselects. */
   readonly endpoint: string;
@@ -32,6 +35,7 @@ function contentText(content: Json | undefined): string {
 const messageText = (message: Json): string =>
   isObject(message) ? `${textOf(message['role'])}:${'content' in message ? contentText(message['content']) : ''}` : '';
 
+/** Formats the temperature, rounded to the nearest 0.25. */
 function temperatureText(temperature: number | null | undefined): string {
   if (temperature === null) return 'None';
   return floatText(roundHalfEven((temperature ?? 1) * 4) / 4);

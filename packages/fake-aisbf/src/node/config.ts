@@ -149,6 +149,7 @@ export function readNodeFiles(home: string): NodeFiles {
 /** Validates the files and applies the defaults. @throws if a file is invalid */
 export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<NodeConfig, 'home' | 'sessionSecret'>): NodeConfig {
   const { rotations, notifyerrors } = rotationsFile.parse(files.rotations);
+  // The top-level `notifyerrors` of rotations.json is the default for each rotation.
   return {
     home,
     aisbf: aisbf.parse(files.aisbf),

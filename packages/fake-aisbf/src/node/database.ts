@@ -8,6 +8,7 @@ export interface TokenOwner {
   readonly scope: string;
 }
 
+/** One provider, rotation or autoselect that a user has configured. */
 export interface UserRow {
   readonly id: string;
   /** Parsed JSON. */
@@ -29,6 +30,7 @@ export interface UsageRow {
   readonly errorType: string | null;
   readonly rotationId: string | null;
   readonly autoselectId: string | null;
+  /** `execution` is a call of a provider. `selector` is the row of a route (a rotation or an autoselect) that chose the provider. */
   readonly kind: 'execution' | 'selector';
 }
 
@@ -74,8 +76,9 @@ function toUserRow(row: SqlRow): UserRow {
 export function nodeDatabase(sql: Sql): NodeDatabase {
   const first = async (statement: string, values: readonly SqlValue[]): Promise<SqlRow | undefined> =>
     (await sql.query(statement, values))[0];
-  const scoped = (userId: number | null): string => (userId === null ? 'user_id IS NULL' : 'user_id = ?');
-  const scopedValues = (userId: number | null, providerId: string): readonly SqlValue[] =>
+  // A null user id stands for a global provider.
+  const ownerCondition = (userId: number | null): string => (userId === null ? 'user_id IS NULL' : 'user_id = ?');
+  const providerAndOwner = (userId: number | null, providerId: string): readonly SqlValue[] =>
     userId === null ? [providerId] : [providerId, userId];
   return {
     backend: sql.backend,
@@ -129,12 +132,12 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
       return row === undefined ? undefined : toUserRow(row);
     },
     async manuallyDisabled(userId, providerId) {
-      const statement = `SELECT id FROM provider_manual_disabled WHERE provider_id = ? AND ${scoped(userId)}`;
-      return (await first(statement, scopedValues(userId, providerId))) !== undefined;
+      const statement = `SELECT id FROM provider_manual_disabled WHERE provider_id = ? AND ${ownerCondition(userId)}`;
+      return (await first(statement, providerAndOwner(userId, providerId))) !== undefined;
     },
     async usageDisabledUntil(userId, providerId) {
-      const statement = `SELECT disabled_until FROM provider_disabled_state WHERE provider_id = ? AND ${scoped(userId)}`;
-      const until = (await first(statement, scopedValues(userId, providerId)))?.['disabled_until'];
+      const statement = `SELECT disabled_until FROM provider_disabled_state WHERE provider_id = ? AND ${ownerCondition(userId)}`;
+      const until = (await first(statement, providerAndOwner(userId, providerId)))?.['disabled_until'];
       return until === undefined || until === null ? undefined : num(until);
     },
     async recordUsage(row) {

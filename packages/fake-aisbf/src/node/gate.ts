@@ -3,6 +3,7 @@
  * the provider responds. While one request holds the gate, all others wait.
  */
 export class Gate {
+  /** Resolves when the most recent holder has finished. */
   private held: Promise<void> = Promise.resolve();
 
   /** Runs `work` exclusively, after all earlier holders have finished. */
@@ -22,10 +23,11 @@ export class Gate {
 
   /** Resolves when the gate is free. */
   async pass(): Promise<void> {
-    let seen: Promise<void> | undefined;
-    while (seen !== this.held) {
-      seen = this.held;
-      await seen;
+    // A new holder may arrive during the wait, so the loop ends only when `held` has stopped changing.
+    let awaited: Promise<void> | undefined;
+    while (awaited !== this.held) {
+      awaited = this.held;
+      await awaited;
     }
   }
 }

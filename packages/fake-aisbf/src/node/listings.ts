@@ -6,7 +6,11 @@ import { type FakeNode, providerIds } from './node.js';
 import { asJson } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 
-// These functions build the listings of the global configuration. Entries keep the order of the configuration files.
+// These functions build the fake node's listings of its global configuration: providers, rotations (lists of providers with failover) and
+// autoselects (routes on which a model chooses the rotation). Entries keep the order of the configuration files.
+
+/** A global provider belongs to no user. */
+const NO_USER = null;
 
 /** Rotations and autoselects are listed with this context size unless one is configured. */
 const DEFAULT_CONTEXT_TOKENS = 8192;
@@ -47,7 +51,7 @@ async function providerEntries(node: FakeNode): Promise<readonly JsonObject[]> {
   const entries: JsonObject[] = [];
   for (const [id, config] of node.config.providers) {
     try {
-      await buildProvider(node, id, null);
+      await buildProvider(node, id, NO_USER);
     } catch (error) {
       node.log(`Skipping provider ${id}: ${messageOf(error)}`);
       continue;
@@ -98,7 +102,7 @@ export async function providersHealth(node: FakeNode): Promise<JsonObject> {
   const health: Record<string, JsonObject> = {};
   for (const id of node.config.providers.keys()) {
     try {
-      const provider = await buildProvider(node, id, null);
+      const provider = await buildProvider(node, id, NO_USER);
       health[id] = { status: provider.state.disabledReason() ? 'unavailable' : 'ok' };
     } catch (error) {
       health[id] = { status: 'error', detail: messageOf(error) };

@@ -10,6 +10,7 @@ export class LoginFailures {
     return this.recent(address, name, now).length >= MAX_FAILURES;
   }
 
+  /** Records a failed login. */
   note(address: string, name: string, now: number = Date.now()): void {
     this.failureTimes.set(keyOf(address, name), [...this.recent(address, name, now), now]);
   }

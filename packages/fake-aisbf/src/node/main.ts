@@ -14,6 +14,7 @@ async function main(): Promise<void> {
     process.stderr.write(`${line}\n`);
     toFile(line);
   };
+  // With several workers, this process only starts them. Each worker then runs this file again.
   const workers = workersToStart();
   if (workers > 0) return startWorkers(workers, log);
   const [{ serve }, { fetchOf, makeApp }, { startNode }] = await Promise.all([

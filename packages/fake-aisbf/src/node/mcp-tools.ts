@@ -6,26 +6,28 @@ import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 import { autoselectListing } from './rotation-listings.js';
 
-/** The types of a tool's arguments by name. */
+// The tools that the fake node offers over MCP (Model Context Protocol), as a released AISBF node does.
+
+/** Maps the name of each argument of a tool to its JSON type. */
 type Arguments = Readonly<Record<string, string>>;
 
 interface Tool {
   readonly name: string;
   readonly required?: Arguments;
   readonly optional?: Arguments;
-  /** Only the paths of users offer it. */
+  /** True if the tool is offered only on a user's own MCP path, `/mcp/u/NAME`. */
   readonly isForUsers?: true;
   /** Absent for tools that the fake lists but does not implement. */
   readonly call?: (node: FakeNode, args: JsonObject) => JsonObject | Promise<JsonObject>;
 }
 
-const CHAT = {
+const CHAT_ARGUMENTS = {
   required: { model: 'string', messages: 'array' },
   optional: { temperature: 'number', max_tokens: 'integer', stream: 'boolean' },
 };
-const PAGES = { optional: { page: 'integer', limit: 'integer' } };
-const idOf = (kind: string): Arguments => ({ [`${kind}_id`]: 'string' });
-const dataOf = (kind: string): Arguments => ({ ...idOf(kind), [`${kind}_data`]: 'object' });
+const PAGING_ARGUMENTS = { optional: { page: 'integer', limit: 'integer' } };
+const idArgument = (kind: string): Arguments => ({ [`${kind}_id`]: 'string' });
+const idAndDataArguments = (kind: string): Arguments => ({ ...idArgument(kind), [`${kind}_data`]: 'object' });
 
 function rotationsOf({ config }: FakeNode): JsonObject {
   return Object.fromEntries([...config.rotations].map(([id, { model_name, providers }]) => [id, asJson({ model_name, providers })]));
@@ -89,37 +91,37 @@ const TOOLS: readonly Tool[] = [
   { name: 'list_models', call: listModels },
   { name: 'list_rotations', call: listRotations },
   { name: 'list_autoselect', call: listAutoselects },
-  { name: 'chat_completion', ...CHAT },
+  { name: 'chat_completion', ...CHAT_ARGUMENTS },
   { name: 'get_wallet_balance' },
-  { name: 'get_wallet_transactions', ...PAGES },
+  { name: 'get_wallet_transactions', ...PAGING_ARGUMENTS },
   userTool('list_user_models'),
   ...ROUTE_KINDS.toReversed().flatMap((kind) => [
     userTool(`list_user_${kind}s`),
-    userTool(`get_user_${kind}`, { required: idOf(kind) }),
-    userTool(`set_user_${kind}`, { required: dataOf(kind) }),
-    userTool(`delete_user_${kind}`, { required: idOf(kind) }),
+    userTool(`get_user_${kind}`, { required: idArgument(kind) }),
+    userTool(`set_user_${kind}`, { required: idAndDataArguments(kind) }),
+    userTool(`delete_user_${kind}`, { required: idArgument(kind) }),
   ]),
   { name: 'get_user_wallet_balance', isForUsers: true },
-  { name: 'get_user_wallet_transactions', ...PAGES, isForUsers: true },
-  userTool('user_chat_completion', CHAT),
+  { name: 'get_user_wallet_transactions', ...PAGING_ARGUMENTS, isForUsers: true },
+  userTool('user_chat_completion', CHAT_ARGUMENTS),
   {
     name: 'get_autoselect_config',
-    optional: idOf('autoselect'),
+    optional: idArgument('autoselect'),
     call: (node, args) => namedConfig('Autoselect', autoselectsOf(node), args) ?? listAutoselects(node),
   },
   {
     name: 'get_rotation_config',
-    optional: idOf('rotation'),
+    optional: idArgument('rotation'),
     call: (node, args) => namedConfig('Rotation', rotationsOf(node), args) ?? listRotations(node),
   },
-  { name: 'get_autoselect_settings', required: idOf('autoselect') },
-  { name: 'get_rotation_settings', required: idOf('rotation') },
-  { name: 'get_providers_config', optional: idOf('provider') },
-  ...ROUTE_KINDS.map((kind) => ({ name: `set_${kind}_config`, required: dataOf(kind) })),
+  { name: 'get_autoselect_settings', required: idArgument('autoselect') },
+  { name: 'get_rotation_settings', required: idArgument('rotation') },
+  { name: 'get_providers_config', optional: idArgument('provider') },
+  ...ROUTE_KINDS.map((kind) => ({ name: `set_${kind}_config`, required: idAndDataArguments(kind) })),
   { name: 'get_server_config' },
   { name: 'set_server_config', required: { server_data: 'object' } },
   { name: 'get_tor_status' },
-  ...ROUTE_KINDS.map((kind) => ({ name: `delete_${kind}_config`, required: idOf(kind) })),
+  ...ROUTE_KINDS.map((kind) => ({ name: `delete_${kind}_config`, required: idArgument(kind) })),
 ];
 
 const toolsFor = (isUser: boolean): readonly Tool[] => TOOLS.filter(({ isForUsers }) => isUser || isForUsers === undefined);

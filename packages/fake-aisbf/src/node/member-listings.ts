@@ -7,9 +7,16 @@ import { buildProvider } from './provider-handler.js';
 import { repr } from './python.js';
 import { rotationModels } from './rotation-listings.js';
 
+// Builds the fake node's list of the models behind one provider, rotation (a list of providers with failover) or autoselect (a route that
+// chooses among rotations).
+
+/** A global provider belongs to no user. */
+const NO_USER = null;
+
 /** A released node assumes this context size for a model that does not state one. */
 const DEFAULT_CONTEXT_TOKENS = 4096;
 
+/** A released node lists these fields for each model of a provider. The fake sets them to null, except for the context size. */
 const upstreamModelFields = [
   ...['rate_limit', 'max_request_tokens', 'rate_limit_TPM', 'rate_limit_TPH', 'rate_limit_TPD', 'context_size', 'condense_context'],
   ...['condense_method', 'error_cooldown', 'description', 'context_length', 'architecture', 'pricing', 'top_provider'],
@@ -23,12 +30,18 @@ function ollamaValidationError(model: Json): string {
   return ['2 validation errors for Model', ...['id', 'name'].map((field) => `${field}\n  ${why}\n    ${help}`)].join('\n');
 }
 
+function modelsUrlOf({ type, endpoint }: ProviderConfig): string {
+  if (type === 'ollama') return `${endpoint}/api/tags`;
+  const withoutVersion = endpoint.replace(/\/+$/, '').replace(/\/v1$/, '');
+  return `${withoutVersion}/models`;
+}
+
 /** Fetches the models from the provider. Any failure becomes a 500 with its message, and the release always fails on Ollama's models. */
 async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig): Promise<readonly JsonObject[]> {
-  const url =
-    config.type === 'ollama' ? `${config.endpoint}/api/tags` : `${config.endpoint.replace(/\/+$/, '').replace(/\/v1$/, '')}/models`;
+  const url = modelsUrlOf(config);
   try {
-    await buildProvider(node, id, null);
+    // This call only checks the provider's configuration: it throws if that is unusable.
+    await buildProvider(node, id, NO_USER);
     const response = await node.upstream.send({
       provider: id,
       method: 'GET',

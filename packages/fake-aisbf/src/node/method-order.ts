@@ -10,16 +10,14 @@ export function nthPermutation(items: readonly string[], nth: number): readonly 
 }
 
 /**
- * Returns the order in which this process lists a route's HTTP methods. A released node keeps them in a Python set, so each process has a
- * random order. Two nodes could get the same of the 120 orders by chance, which must not happen in a test cluster, so the fake derives
- * the order from its addresses, port and worker id.
+ * Returns the order in which this process lists a route's HTTP methods. A released node keeps them in a Python set, so each process has its
+ * own random order. With a random order, two nodes of a test cluster could look like one process by chance. So the fake derives the order
+ * from its IP addresses, port and worker id.
  */
 export function methodOrder(methods: readonly string[], port: number): readonly string[] {
   const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ family }) => family === 'IPv4'));
   // Only the last octet is used. Containers differ in it on their shared network, and the other octets could cancel that difference out.
   const lastOctets = addresses.map(({ address }) => Number(address.split('.').at(-1)));
-  return nthPermutation(
-    methods,
-    lastOctets.reduce((sum, number) => sum + number, port + (cluster.worker?.id ?? 0)),
-  );
+  const processNumber = lastOctets.reduce((sum, octet) => sum + octet, port + (cluster.worker?.id ?? 0));
+  return nthPermutation(methods, processNumber);
 }

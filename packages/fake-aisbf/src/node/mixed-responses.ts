@@ -1,6 +1,6 @@
 import type { ChatResult } from './chat/chat-types.js';
 
-type Waiting = (response: ChatResult) => void;
+type Respond = (response: ChatResult) => void;
 
 /**
  * Simulates a node that returns responses to the wrong client: two concurrent chats get each other's response.
@@ -9,8 +9,9 @@ type Waiting = (response: ChatResult) => void;
 export class MixedResponses {
   private inFlight = 0;
   /** A finished chat that is held back until a second one finishes. */
-  private waiting: { readonly result: ChatResult; readonly resolve: Waiting } | undefined;
+  private waiting: { readonly result: ChatResult; readonly resolve: Respond } | undefined;
 
+  /** Runs a chat, and returns the result of a concurrent chat instead of its own, if there is one. */
   async exchange(work: () => Promise<ChatResult>): Promise<ChatResult> {
     this.inFlight++;
     let result: ChatResult;

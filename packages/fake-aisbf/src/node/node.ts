@@ -15,20 +15,25 @@ import { UserHandlers } from './user-handlers.js';
 export interface FakeNode {
   readonly options: FakeNodeOptions;
   readonly config: NodeConfig;
+  /** The known AISBF bugs and the injected faults that this node imitates. */
   readonly quirks: ReadonlySet<SwitchId>;
   readonly database: NodeDatabase;
+  /** Holds the states of providers, such as cooldowns. */
   readonly cache: CacheManager;
   readonly responses: ResponseCache;
   readonly upstream: UpstreamClient;
   readonly log: (line: string) => void;
+  /** Stalls all requests while one of them blocks the node. */
   readonly gate: Gate;
   readonly users: UserHandlers;
+  /** Swaps the responses of concurrent chats, if that fault is switched on. */
   readonly mixed: MixedResponses;
   readonly loginFailures: LoginFailures;
-  /** Each rotation's next round-robin position among its models with the top weight. */
+  /** For each rotation (a list of providers with failover): the next round-robin position among its models with the top weight. */
   readonly roundRobin: Map<string, number>;
+  /** The failure count and cooldown of each global provider, by its id. */
   readonly tracking: Map<string, ErrorTracking>;
-  /** The choices that autoselects have made, cached for an hour. */
+  /** The choices of autoselects (routes on which a model chooses the rotation), cached for an hour. */
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
 }
 
@@ -58,6 +63,7 @@ export function trackingOf(node: FakeNode, providerId: string): ErrorTracking {
 
 /** Splits a name such as `provider/model` or `rotation/id` at the first separator. Returns undefined if there is none. */
 export function splitModel(node: FakeNode, model: string): readonly [kind: string, rest: string] | undefined {
+  // The `playbook` contract imitates AISBF as it is documented, where a colon is a separator too.
   const separator = model.search(node.options.contract === 'playbook' ? /[/:]/ : /\//);
   return separator < 0 ? undefined : [model.slice(0, separator), model.slice(separator + 1)];
 }

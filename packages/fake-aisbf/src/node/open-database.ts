@@ -6,6 +6,7 @@ import { openSqlite } from './sqlite.js';
 
 export interface OpenDatabaseOptions {
   readonly config: NodeConfig;
+  /** Whether the node imitates released AISBF, or AISBF as it is documented (`playbook`). Their tables differ. */
   readonly contract: 'aisbf-0.99' | 'playbook';
   /** Imitates the release that always fails to open MySQL (docs/internals/aisbf D1). */
   readonly neverOpensMysql: boolean;
@@ -14,11 +15,11 @@ export interface OpenDatabaseOptions {
 
 const isRow = (value: unknown): value is SqlRow => typeof value === 'object' && value !== null;
 
-/** Creates the tables. Like a released node, the result opens a new connection for each statement, so changes on the server apply at once. */
+/** Creates the tables and returns a client. Like a released node, the client connects anew for each statement. */
 async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
   const { database } = options.config.aisbf;
-  const connect = (multipleStatements = false) =>
+  const connect = ({ multipleStatements } = { multipleStatements: false }) =>
     createConnection({
       host: database.mysql_host ?? '',
       port: database.mysql_port,
@@ -30,10 +31,10 @@ async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
       allowPublicKeyRetrieval: true,
       multipleStatements,
     });
-  const connection = await connect(true);
+  const connection = await connect({ multipleStatements: true });
   try {
     const [schemas] = await connection.query("SELECT table_schema FROM information_schema.tables WHERE table_name = 'account_tiers'");
-    // A release searches every schema that the account can see for its tables, and fails if it finds a second match.
+    // Imitates a bug: a release looks for this table in every schema that the account can see, and fails if there are several.
     if (Array.isArray(schemas) && schemas.length > 1) throw new Error('Unread result found');
     await connection.query(schemaSql(options.contract));
     if (options.contract === 'playbook') {
@@ -69,20 +70,21 @@ const expandHome = (path: string, home: string): string => path.replace(/^~(?=\/
 export async function openDatabase(options: OpenDatabaseOptions): Promise<NodeDatabase> {
   const { aisbf, home } = options.config;
   const defaultPath = join(home, '.aisbf', 'aisbf.db');
-  const registered = (sql: Sql): NodeDatabase => {
+  const logAndWrap = (sql: Sql): NodeDatabase => {
     options.log(`CONFIG DATABASE INSTANCE REGISTERED [backend: ${sql.backend}]`);
     return nodeDatabase(sql);
   };
   const { database } = aisbf;
-  if (database.type === 'mysql' && database.mysql_host && database.mysql_user && database.mysql_database) {
+  const hasMysqlSettings = Boolean(database.mysql_host && database.mysql_user && database.mysql_database);
+  if (database.type === 'mysql' && hasMysqlSettings) {
     try {
       if (options.neverOpensMysql) throw new Error("'DatabaseManager' object has no attribute '_mysql_pool'");
-      return registered(await openMysql(options));
+      return logAndWrap(await openMysql(options));
     } catch (error) {
       options.log(`Failed to initialize database: ${error instanceof Error ? error.message : String(error)}`);
-      return registered(await openSqlite(defaultPath, options.contract));
+      return logAndWrap(await openSqlite(defaultPath, options.contract));
     }
   }
   const path = database.type === 'sqlite' && database.sqlite_path ? expandHome(database.sqlite_path, home) : defaultPath;
-  return registered(await openSqlite(path, options.contract));
+  return logAndWrap(await openSqlite(path, options.contract));
 }

@@ -4,6 +4,7 @@ import { isOptional, isSwitch, SWITCHES, type SwitchId } from './quirks.js';
 
 export interface FakeNodeOptions {
   readonly port: number;
+  /** Whether the node imitates released AISBF, or AISBF as it is documented (`playbook`). */
   readonly contract: 'aisbf-0.99' | 'playbook';
   /** The version that `/version` reports. It also selects the default quirks, the known bugs of that release. */
   readonly release: string;
@@ -19,6 +20,7 @@ function toPort(text: string): number {
   return port;
 }
 
+/** The ids of all quirks and injectable faults. Both are called switches. */
 const known = Object.keys(SWITCHES).filter(isSwitch);
 
 /** Returns a parser for a repeatable option that accepts only these ids. */

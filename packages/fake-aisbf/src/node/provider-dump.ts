@@ -55,6 +55,7 @@ const nulls = (fields: readonly string[]): JsonObject => Object.fromEntries(fiel
 /** Copies a value from a configuration file, which can only contain JSON, and gives it the type `Json`. */
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
+/** Returns a provider as that listing shows it: with all fields, but without secrets. */
 export function dumpProvider(config: ProviderConfig): JsonObject {
   const models = (config.models ?? []).map((model) => asJson({ ...nulls(modelFields), nsfw: false, privacy: false, ...model }));
   const all = asJson({ rate_limit: 0, ...nulls(providerFields), enable_native_caching: false, min_cacheable_tokens: 1024, ...config });

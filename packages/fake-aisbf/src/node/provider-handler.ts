@@ -17,8 +17,9 @@ export interface ProviderHandler {
   stream(request: ChatRequest): AsyncIterable<string>;
 }
 
+/** The provider types that released AISBF calls through an SDK. The only other type that the fake supports is `ollama`. */
 const sdkTypes = new Set(['kilo', 'kilocode', 'openai', 'coderai']);
-const systemCooldownSeconds = 300;
+const defaultCooldownSeconds = 300;
 
 async function configOf(node: FakeNode, id: string, userId: number | null): Promise<ProviderConfig> {
   if (userId === null) {
@@ -41,17 +42,18 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
   const config = await configOf(node, id, userId);
   const isOllama = config.type === 'ollama';
   if (!isOllama && !sdkTypes.has(config.type)) throw new Error(`Unsupported provider type: ${config.type}`);
-  // Users' providers and coderai get a new counter each time, so their failures never accumulate across requests.
+  // Users' providers and those of the type `coderai` get a new failure counter each time, so their failures never accumulate.
   const hasNewCounter = userId !== null || config.type === 'coderai';
   const state = await ProviderState.load({
     providerId: id,
     userId,
     // The release looks the cooldown up among the global providers, for a user's provider too.
-    cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? systemCooldownSeconds,
+    cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? defaultCooldownSeconds,
     tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : trackingOf(node, id),
     cache: node.cache,
     database: node.database,
   });
+  // Imitates a known bug (quirk) of some releases, with its Python error message.
   if (config.type === 'openai' && node.quirks.has('openai-type-fails')) throw new Error("name 'logging' is not defined");
   if (config.api_key_required && !config.api_key) throw new Error(`Provider '${id}' credentials not valid or not configured`);
   const parts: ProviderParts = { node, id, config, state };

@@ -9,6 +9,9 @@ export interface ErrorTracking {
 }
 
 const TEN_YEARS_SECONDS = 10 * 365 * 24 * 3600;
+const FAILURES_BEFORE_COOLDOWN = 3;
+/** The cache entry of a cooldown outlives the cooldown by this long. */
+const CACHE_MARGIN_SECONDS = 60;
 
 export type DisabledReason = { readonly kind: 'manual' } | { readonly kind: 'cooldown' | 'usage-limit'; readonly secondsLeft: number };
 
@@ -35,12 +38,14 @@ const manualKey = (userId: number | null, id: string): string => `aisbf:provider
 const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
-/** Returns whether the shared cache marks a provider as disabled. Rotations check this first. */
+/** Returns whether the shared cache marks a provider as disabled. A rotation (a list of providers with failover) checks this first. */
 export async function disabledByCache(cache: CacheManager, database: NodeDatabase, userId: number | null, id: string): Promise<boolean> {
   const manual = await orElse(cache.get(manualKey(userId, id)), undefined);
   if (manual === true) return true;
   if (manual === undefined && (await orElse(database.manuallyDisabled(userId, id), false))) return true;
-  const until = await orElse(cache.get(disabledKey(null, id)), undefined);
+  // Only the cooldown of the global provider with this id is read here, even for a user's provider.
+  const globalUserId = null;
+  const until = await orElse(cache.get(disabledKey(globalUserId, id)), undefined);
   return typeof until === 'number' && until > Date.now() / 1000;
 }
 
@@ -76,10 +81,10 @@ export class ProviderState {
     return undefined;
   }
 
-  /** The third failure and every later one start a new cooldown. */
+  /** Counts a failure. Once the count has reached the threshold, every failure starts a new cooldown. */
   async recordFailure(): Promise<void> {
     this.parts.tracking.failures += 1;
-    if (this.parts.tracking.failures >= 3) await this.disableFor(this.parts.cooldownSeconds);
+    if (this.parts.tracking.failures >= FAILURES_BEFORE_COOLDOWN) await this.disableFor(this.parts.cooldownSeconds);
   }
 
   async recordSuccess(): Promise<void> {
@@ -88,11 +93,12 @@ export class ProviderState {
     await orElse(this.parts.cache.delete(this.key), undefined);
   }
 
-  /** Starts a cooldown in this process, and shares it with other nodes through a cache entry that lasts a minute longer. */
+  /** Starts a cooldown in this process, and shares it with other nodes through the cache. */
   async disableFor(seconds: number): Promise<void> {
     const until = Date.now() / 1000 + seconds;
     this.parts.tracking.disabledUntil = until;
-    await orElse(this.parts.cache.set(this.key, until, Math.max(1, Math.floor(seconds)) + 60), undefined);
+    const ttlSeconds = Math.max(1, Math.floor(seconds)) + CACHE_MARGIN_SECONDS;
+    await orElse(this.parts.cache.set(this.key, until, ttlSeconds), undefined);
   }
 
   private get key(): string {

@@ -3,7 +3,8 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { NOBODY, type SpecTargets, type StepTargets } from '../../model/spec.js';
 import type { Field } from './field.js';
 
-/* Reads the identities (`as`) and targets (`on`) that a spec names, and reports those that the cluster file does not declare. */
+// A spec is a test that the user writes in YAML. Its key `as` names who sends the requests (identities), and its key `on` names where they
+// go (targets). This file reads both keys, and reports names that the cluster file does not declare.
 
 const BALANCER = 'balancer';
 const MAX_LISTED_NAMES = 10;
@@ -36,30 +37,41 @@ export function readIdentities(field: Field, cluster: Cluster): readonly string[
   return readNames(field, (name) => (known.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, known)}`));
 }
 
-/** Reads ids of nodes, `balancer` and keywords. Within a list, such as `[nodes, balancer]`, `nodes` is expanded to their ids. */
+/**
+ * Reads the targets in an `on` key. Within a list, such as `[nodes, balancer]`, `nodes` is expanded to the ids of all nodes.
+ * @param keywords the words that are allowed besides node ids, `nodes` and `balancer`. A keyword must be the only target.
+ */
 function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]): readonly string[] {
   const nodes = cluster.nodes.map(({ id }) => id);
   const known = [...keywords, 'nodes', BALANCER, ...nodes];
+  const hasBalancer = cluster.entry !== undefined;
   const names = readNames(field, (name) => {
     if (nodes.includes(name)) return undefined;
-    if (name === BALANCER && cluster.entry === undefined) return 'the cluster file declares no balancer: add entry there';
+    if (name === BALANCER && !hasBalancer) return 'the cluster file declares no balancer: add entry there';
     if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
     if (known.includes(name)) return undefined;
     if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can use it`;
     return `no node has the id ${name}${suggest(name, known)}`;
   });
-  return names.length > 1 ? [...new Set(names.flatMap((name) => (name === 'nodes' ? nodes : [name])))] : names;
+  if (names.length <= 1) return names;
+  const expanded = names.flatMap((name) => (name === 'nodes' ? nodes : [name]));
+  return [...new Set(expanded)];
 }
 
+/** Reads the `on` key of a spec. The default is `all`: every node and the balancer. */
 export function readSpecTargets(field: Field, cluster: Cluster): SpecTargets {
   const names = readTargets(field, cluster, ['all']);
   const [first = 'all'] = names;
   return first === 'all' || first === 'nodes' ? first : names;
 }
 
+/** Reads the `on` key of a later step. `same` (the default) is the target of the first step, and `others` is every other node. */
 export function readStepTargets(field: Field, cluster: Cluster): StepTargets {
   const names = readTargets(field, cluster, ['same', 'others', 'all']);
   const [first = 'same'] = names;
-  if (first === 'all') return cluster.entry === undefined ? 'nodes' : [...cluster.nodes.map(({ id }) => id), BALANCER];
+  if (first === 'all') {
+    const hasBalancer = cluster.entry !== undefined;
+    return hasBalancer ? [...cluster.nodes.map(({ id }) => id), BALANCER] : 'nodes';
+  }
   return first === 'same' || first === 'others' || first === 'nodes' ? first : names;
 }

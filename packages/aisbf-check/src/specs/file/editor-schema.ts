@@ -11,22 +11,27 @@ import {
 } from './spec-schema.js';
 import { isMap } from './variables.js';
 
+// Builds the JSON Schema of spec files, the YAML files in which users write their own tests (specs).
+
 type Schema = Readonly<Record<string, unknown>>;
 
 const reference = (name: string): Schema => ({ $ref: `#/definitions/${name}` });
 const ANCHOR_KEYS = { patternProperties: { '^x-': { description: 'Free for YAML anchors.' } } };
 const VARIABLE = { type: 'string', pattern: String.raw`^\{\{\s*\w+\s*\}\}$` };
 
-/** With `each`, a `{{variable}}` may stand for the value of any key. */
+/** Lets every property also be a `{{variable}}`, because a parameterized spec (one with an `each` key) may use a variable as any value. */
 function allowingVariables(schema: Schema): Schema {
   const properties = Object.entries(isMap(schema['properties']) ? schema['properties'] : {}).map(([key, property]) => {
-    const { description, ...form } = isMap(property) ? property : {};
-    return [key, { description, anyOf: [form, VARIABLE] }];
+    const { description, ...constraints } = isMap(property) ? property : {};
+    return [key, { description, anyOf: [constraints, VARIABLE] }];
   });
   return { ...schema, properties: Object.fromEntries(properties) };
 }
 
-/** Zod adds a definition of "any JSON value" to each converted schema. It is removed, because an empty schema means the same. */
+/**
+ * Converts a Zod schema to JSON Schema. Zod adds a definition of "any JSON value", with a name like `__schema0`. That definition and the
+ * references to it are removed, because an empty schema means the same.
+ */
 function convert(schema: z.ZodType): Schema {
   const { $schema: _draft, definitions: _anyJson, ...converted } = z.toJSONSchema(schema, { io: 'input', target: 'draft-7' });
   return JSON.parse(JSON.stringify(converted), (key, value) => (key === '$ref' && value.includes('__schema') ? undefined : value));

@@ -11,8 +11,9 @@ function checkNames(field: Field): void {
 }
 
 /**
- * Expands the `each` key of a parameterized spec into one set of variables per generated spec.
- * Returns one empty set if there is no `each`, and no set if it is invalid.
+ * Expands the `each` key of a parameterized spec (a user's test) into one set of variables per generated spec. `each` is either a list of
+ * such sets, or a map such as `{ a: [1, 2], b: [3, 4] }`, which stands for all combinations of the values.
+ * Returns one empty set if there is no `each`, and an empty list if `each` is invalid.
  */
 export function combinationsOf(each: Field): readonly Bindings[] {
   if (!each.exists) return [new Map()];
@@ -23,9 +24,13 @@ export function combinationsOf(each: Field): readonly Bindings[] {
 
   const variables = Object.entries(written);
   const count = variables.reduce((product, [, values]) => product * values.length, 1);
-  if (count > MAX_SPECS) return each.fail(`makes ${count} specs, which exceeds the limit of ${MAX_SPECS}`) ?? [];
-  return variables.reduce<readonly Bindings[]>(
-    (combinations, [name, values]) => combinations.flatMap((bound) => values.map((value) => new Map([...bound, [name, value]]))),
-    [new Map()],
-  );
+  if (count > MAX_SPECS) {
+    each.fail(`makes ${count} specs, which exceeds the limit of ${MAX_SPECS}`);
+    return [];
+  }
+  let combinations: readonly Bindings[] = [new Map()];
+  for (const [name, values] of variables) {
+    combinations = combinations.flatMap((bindings) => values.map((value) => new Map([...bindings, [name, value]])));
+  }
+  return combinations;
 }

@@ -12,11 +12,15 @@ function childOf(parent: unknown, key: string | number): unknown {
   return isMap(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined;
 }
 
-/** A value in a spec file, with its position. Parsers report an error on it and continue, so that the user sees all errors at once. */
+/**
+ * A value in a spec file (a YAML file with the user's own tests), with its position. Parsers report an error on the field and continue,
+ * so that the user sees all errors at once.
+ */
 export class Field {
   /**
-   * @param value the value with the variables of `each` (the spec's parameters) filled in; undefined if the key is missing
+   * @param value the value after its `{{variables}}` were replaced; undefined if the key is missing
    * @param written the value as it is written in the file
+   * @param bindings the values of the variables, if the spec is parameterized
    */
   constructor(
     readonly source: SpecSource,
@@ -44,10 +48,17 @@ export class Field {
     return this.exists ? [this] : [];
   }
 
+  /** Returns the child with this key or index. The child may not exist. */
   get(key: string | number): Field {
-    const mayBeFilledIn = this.bindings.size > 0 && isMap(this.written) && !Object.hasOwn(this.written, key);
-    const writtenKey = (mayBeFilledIn ? Object.keys(this.written).find((name) => fillText(name, this.bindings) === key) : key) ?? key;
+    const writtenKey = this.keyAsWritten(key);
     return new Field(this.source, [...this.path, writtenKey], childOf(this.value, key), childOf(this.written, writtenKey), this.bindings);
+  }
+
+  /** A key may contain variables too, such as `{{name}}`. Positions in the file can only be found by the key as it is written. */
+  private keyAsWritten(key: string | number): string | number {
+    if (this.bindings.size === 0 || !isMap(this.written)) return key;
+    if (Object.hasOwn(this.written, key)) return key;
+    return Object.keys(this.written).find((name) => fillText(name, this.bindings) === key) ?? key;
   }
 
   /** Returns this field if it exists, otherwise the fallback. */
@@ -59,9 +70,11 @@ export class Field {
   without(isDropped: (key: string) => boolean): Field {
     if (!isMap(this.value)) return this;
     const kept = Object.fromEntries(Object.entries(this.value).filter(([key]) => !isDropped(key)));
-    return new Field(this.source, this.path, kept, this.bindings.size === 0 ? kept : this.written, this.bindings);
+    const written = this.bindings.size === 0 ? kept : this.written;
+    return new Field(this.source, this.path, kept, written, this.bindings);
   }
 
+  /** Returns the same field with its `{{variables}}` replaced by these values. */
   filledWith(bindings: Bindings): Field {
     return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
   }
@@ -93,12 +106,15 @@ export class Field {
     if (parsed.success) return parsed.data;
     const { issues } = parsed.error;
     this.report(issues, schema);
-    const invalid = new Set(issues.flatMap((issue) => issue.path[0] ?? (issue.code === 'unrecognized_keys' ? issue.keys : [])));
+    // An issue is either about the value below one key, or it lists unknown keys of this map.
+    const keysOf = (issue: z.core.$ZodIssue) => issue.path[0] ?? (issue.code === 'unrecognized_keys' ? issue.keys : []);
+    const invalid = new Set(issues.flatMap(keysOf));
     return schema.safeParse(this.without((key) => invalid.has(key)).value).data;
   }
 
   private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {
-    for (const { path, at, message } of toValidationErrors(issues, schema, this.value, this.path.length === 0)) {
+    const isRoot = this.path.length === 0;
+    for (const { path, at, message } of toValidationErrors(issues, schema, this.value, isRoot)) {
       const field = path.reduce<Field>((parent, key) => parent.get(key), this);
       this.source.errors.push({ path: field.path, at, message });
     }

@@ -2,6 +2,8 @@ import { statSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { globSync, isDynamicPattern } from 'tinyglobby';
 
+// Finds the spec files (YAML or JSON files with the user's own tests) that a cluster file lists.
+
 /** A folder may hold JSON Schemas and uploads beside the specs, so only its YAML files count. */
 const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
 
@@ -12,7 +14,7 @@ function kindOf(path: string): 'folder' | 'file' | undefined {
   try {
     return statSync(path).isDirectory() ? 'folder' : 'file';
   } catch {
-    // The entry may be a glob. If it matches nothing either, the caller reports that.
+    // The path may be a glob. If the glob matches nothing either, the caller reports that.
     return undefined;
   }
 }

@@ -12,8 +12,11 @@ import { SpecSource } from './spec-source.js';
 
 type Warn = ((problem: Problem) => void) | undefined;
 
-/** @throws {ClusterFileError} with the mistakes of all files */
-function finish(collector: SpecCollector, file: string, warn: Warn): readonly Spec[] {
+/**
+ * Returns the collected specs (the user's own tests), and passes the warnings to `warn`.
+ * @throws {ClusterFileError} with the mistakes of all files
+ */
+function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): readonly Spec[] {
   const problems = collector.sources.flatMap((source) => source.problems('errors'));
   if (problems.length > 0) {
     throw new ClusterFileError(file, problems, { summary: describeProblems({ file, name: 'specs of', page: 'specs' }, problems) });
@@ -22,6 +25,7 @@ function finish(collector: SpecCollector, file: string, warn: Warn): readonly Sp
   return collector.specs;
 }
 
+/** An entry such as `!specs/old.yaml` excludes the files that it matches. */
 const isExclusion = (entry: unknown): entry is string => typeof entry === 'string' && entry.startsWith('!');
 
 /**
@@ -36,23 +40,29 @@ export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: 
   const collector = new SpecCollector(cluster);
   collector.sources.push(source);
 
+  // An inline spec has no `defaults` key, so the defaults are read from a field that does not exist.
   const noDefaults = readDefaults(new Field(source, [], undefined));
-  const excluded = entries.flatMap(({ value }) => (isExclusion(value) ? filesOfEntry(value.slice(1), folder) : []));
-  const done = new Set([resolve(clusterFile), ...excluded]);
+  const exclusions = entries.map(({ value }) => value).filter(isExclusion);
+  const excludedFiles = exclusions.flatMap((exclusion) => filesOfEntry(exclusion.slice('!'.length), folder));
+  const filesToSkip = new Set([resolve(clusterFile), ...excludedFiles]);
   for (const entry of entries) {
-    if (typeof entry.value !== 'string') collector.add(entry, noDefaults);
-    if (typeof entry.value !== 'string' || isExclusion(entry.value)) continue;
+    if (typeof entry.value !== 'string') {
+      // The entry is an inline spec.
+      collector.add(entry, noDefaults);
+      continue;
+    }
+    if (isExclusion(entry.value)) continue;
     const files = filesOfEntry(entry.value, folder).filter((file) => file !== resolve(clusterFile));
     if (files.length === 0) entry.fail(`${entry.value} matches no spec file; paths start from the folder of the cluster file`);
-    for (const file of files.filter((path) => !done.has(path))) {
-      done.add(file);
+    for (const file of files.filter((path) => !filesToSkip.has(path))) {
+      filesToSkip.add(file);
       const text = await readConfigurationText(file).catch((cause) =>
         entry.fail(`cannot read ${displayPath(file)}: ${whyUnreadable(cause)}`),
       );
       if (text !== undefined) collector.addFile(displayPath(file), text);
     }
   }
-  return finish(collector, clusterFile, warn);
+  return specsOrThrow(collector, clusterFile, warn);
 }
 
 /**
@@ -62,5 +72,5 @@ export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: 
 export function specsOf(text: string, cluster: Cluster, file = 'specs/example.yaml', warn?: Warn): readonly Spec[] {
   const collector = new SpecCollector(cluster);
   collector.addFile(file, text);
-  return finish(collector, file, warn);
+  return specsOrThrow(collector, file, warn);
 }

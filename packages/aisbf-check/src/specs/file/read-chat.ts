@@ -7,7 +7,10 @@ import { variablesIn } from './variables.js';
 
 const KNOWN_FIELDS = Object.keys(chatSchema.shape);
 
-/** An unknown field gets a warning and is still sent, because applications send it too. A misspelt or misplaced key is an error. */
+/**
+ * Reports a key of `chat` that is not a known field. A misspelt or misplaced key is an error. Any other key only gets a warning, and is
+ * still sent, because real applications send such fields too.
+ */
 function checkOtherField(field: Field, key: string): void {
   const guess = didYouMean(key, KNOWN_FIELDS);
   if (guess !== '') field.failKey(`unknown key${guess}`);
@@ -18,11 +21,12 @@ function checkOtherField(field: Field, key: string): void {
     );
 }
 
-/** Reads the `chat` key of a spec's step, and reports errors on the field. Returns undefined if there is no valid model. */
+/** Reads the `chat` key of a step in a spec (a user's YAML test), and reports errors on the field. Returns undefined without a valid model. */
 export function readChat(chat: Field): ChatAction | undefined {
   const written = chat.readValidKeys(chatSchema);
   if (written === undefined) return undefined;
   for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) checkOtherField(chat.get(key), key);
+  // A misspelt key was reported above, so it does not count as missing too. `didYouMean` returns '' if no name is similar.
   const lacks = (...keys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, keys) === '');
   if (lacks('model')) chat.get('model').fail('is missing: which route does the chat call?');
   if (lacks('prompt', 'messages')) chat.get('prompt').fail('is missing: add prompt or messages');
@@ -30,6 +34,8 @@ export function readChat(chat: Field): ChatAction | undefined {
 
   const { model, prompt, ...fields } = written;
   if (model === undefined) return undefined;
+  // `read` reports a malformed model name. A name with a `{{variable}}` is not known before the run, so it cannot be checked here.
   if (variablesIn(model).length === 0) chat.get('model').read(modelName);
-  return { kind: 'chat', model, fields: prompt === undefined ? fields : { messages: [{ role: 'user', content: prompt }], ...fields } };
+  if (prompt === undefined) return { kind: 'chat', model, fields };
+  return { kind: 'chat', model, fields: { messages: [{ role: 'user', content: prompt }], ...fields } };
 }

@@ -4,7 +4,7 @@ import { readAssertions } from './read-expect.js';
 import { readHeaders } from './read-request.js';
 import { defaultsSchema } from './spec-schema.js';
 
-/** The `defaults` key of a spec file. It is read once and applies to all specs in the file. */
+/** The `defaults` key of a spec file. It is read once and applies to all specs (the user's own tests) in the file. */
 export interface Defaults {
   readonly field: Field;
   readonly values: z.output<typeof defaultsSchema>;
@@ -12,8 +12,9 @@ export interface Defaults {
 }
 
 export function readDefaults(field: Field): Defaults {
-  const values = (field.exists ? field.readValidKeys(defaultsSchema) : undefined) ?? {};
-  // A mistake in a default is reported even if no step uses that default.
+  const validValues = field.exists ? field.readValidKeys(defaultsSchema) : undefined;
+  const values = validValues ?? {};
+  // This call only reports mistakes, so that they are found even in a default expectation that no step uses.
   readAssertions(field.get('expect'));
   return { field, values, headers: values.headers === undefined ? {} : readHeaders(field.get('headers')) };
 }

@@ -6,6 +6,8 @@ import { checkExpression, readExpressionMatchers, readListMatcher, readMatcher }
 import { readJsonSchema } from './referenced-files.js';
 import { expectSchema } from './spec-schema.js';
 
+// Reads the `expect` key of a step in a spec (a test that the user writes in YAML), and turns it into assertions.
+
 /** The kinds of steps in a spec. Each kind allows different keys under `expect`. */
 export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
 
@@ -24,9 +26,15 @@ const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx'] as const;
 const statusPattern = (written: string | number): StatusPattern =>
   STATUS_CLASSES.find((name) => name === String(written).toLowerCase()) ?? Number(written);
 
-const listOf = <T>(value: T | T[] | undefined): readonly T[] => (Array.isArray(value) ? value : value === undefined ? [] : [value]);
+function listOf<T>(value: T | T[] | undefined): readonly T[] {
+  if (value === undefined) return [];
+  return Array.isArray(value) ? value : [value];
+}
 
-/** Reads a matcher for a header, body or completion. These are always text, but YAML reads `content: 4` as a number. */
+/** The JMESPath expression that selects the whole document. */
+const WHOLE_BODY = '@';
+
+/** Reads a matcher for a header, body or completion. These are always text, so numbers and booleans, as in `content: 4`, become text too. */
 function readTextMatcher(field: Field): Matcher {
   const asText = <T>(value: T): T | string => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value);
   const convert = ({ equals, contains, oneOf, not, ...rest }: Matcher): Matcher => ({
@@ -65,19 +73,23 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
   for (const kind of ['schema', 'contentSchema'] as const) {
     const value = written[kind];
     if (value === undefined) continue;
+    // `schema` may name one of the response schemas that ship with this tool.
     const shippedNames = kind === 'schema' ? judgedSchemaNames : [];
     const name = shippedNames.find((shipped) => shipped === value);
     const schema = name === undefined ? readJsonSchema(expect.get(kind), value, shippedNames) : undefined;
     if (name !== undefined) add(kind, { kind: 'shippedSchema', name });
     else if (schema !== undefined) add(kind, { kind, schema });
   }
-  for (const field of written.sameOnAllNodes === undefined ? [] : expect.get('sameOnAllNodes').items) {
-    const expression = field.value === true ? '@' : String(field.value);
+  const comparedFields = written.sameOnAllNodes === undefined ? [] : expect.get('sameOnAllNodes').items;
+  for (const field of comparedFields) {
+    const expression = field.value === true ? WHOLE_BODY : String(field.value);
     checkExpression(expression, (message) => field.fail(message));
     add('sameOnAllNodes', { kind: 'sameOnAllNodes', expression }, field);
   }
-  for (const field of written.toolCall === undefined ? [] : expect.get('toolCall').items) {
+  const toolCallFields = written.toolCall === undefined ? [] : expect.get('toolCall').items;
+  for (const field of toolCallFields) {
     const entries = readExpressionMatchers(field.get('arguments')).map(({ expression, matcher }) => [expression, matcher] as const);
+    // A tool call is written as `{ name, arguments }`, or as just the name.
     const name = String(field.get('name').or(field).value);
     add('toolCall', { kind: 'toolCall', name, ...(entries.length === 0 ? {} : { arguments: Object.fromEntries(entries) }) }, field);
   }
@@ -89,8 +101,8 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
   return found.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
 }
 
-/** Returns the key by which a step's assertion overrides a default. Headers and JMESPath expressions override individually, other keys as a whole. */
-function subjectOf(assertion: Assertion, key: string): string {
+/** A step's assertion replaces the default that has the same override key. Each header and each JMESPath expression has its own key. */
+function overrideKeyOf(assertion: Assertion, key: string): string {
   if (assertion.kind === 'header') return `header ${assertion.name}`;
   return assertion.kind === 'json' ? `json ${assertion.expression}` : key;
 }
@@ -104,7 +116,9 @@ export function readExpect(step: Field, kind: StepKind | undefined, defaults: Fi
   const isRefusal = expect.get('refused').value === true;
   const whyNotApplicable = (key: string): string | undefined => {
     if (!KEYS_BY_KIND[kind].includes(key)) {
-      const owners = Object.entries(KEYS_BY_KIND).flatMap(([owner, keys]) => (keys.includes(key) ? [owner] : []));
+      const owners = Object.entries(KEYS_BY_KIND)
+        .filter(([, keys]) => keys.includes(key))
+        .map(([owner]) => owner);
       return `applies to ${owners.join(' and ')} steps only; this ${kind} step can expect ${KEYS_BY_KIND[kind].join(', ')}`;
     }
     if (isRefusal && COMPLETION_KEYS.includes(key)) return 'a refused chat has no completion: remove either this key or refused';
@@ -114,9 +128,12 @@ export function readExpect(step: Field, kind: StepKind | undefined, defaults: Fi
     const reason = whyNotApplicable(key);
     if (reason !== undefined) expect.get(key).failKey(reason);
   }
-  const replaced = new Set([...written.map(({ assertion, key }) => subjectOf(assertion, key)), ...(isRefusal ? ['status'] : [])]);
-  const inherited = (defaults === undefined ? [] : readAssertions(defaults)).filter(
-    ({ assertion, key }) => whyNotApplicable(key) === undefined && !replaced.has(subjectOf(assertion, key)),
+  const replaced = new Set(written.map(({ assertion, key }) => overrideKeyOf(assertion, key)));
+  // A chat that must be refused cannot have the default status.
+  if (isRefusal) replaced.add('status');
+  const defaultAssertions = defaults === undefined ? [] : readAssertions(defaults);
+  const inherited = defaultAssertions.filter(
+    ({ assertion, key }) => whyNotApplicable(key) === undefined && !replaced.has(overrideKeyOf(assertion, key)),
   );
   return [...written, ...inherited].map(({ assertion }) => assertion);
 }

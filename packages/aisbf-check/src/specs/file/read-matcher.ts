@@ -7,9 +7,11 @@ import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
 import { isMap, withStandIns } from './variables.js';
 
+// Reads the expected values in a user's YAML test. The result is a matcher: a set of conditions, such as `{ equals: 3 }` or `{ min: 1 }`.
+
 const CONDITIONS = Object.keys(conditionsSchema.shape);
 
-/** Other test tools have these conditions. Such a key is reported as an unknown condition instead of being compared as a field. */
+/** Matches the conditions of other test tools, such as `$gt`, `startsWith` or `toEqual`. They are reported as unknown conditions. */
 const FOREIGN_CONDITION =
   /^(\$\w+|eq|ne|neq|[gl]te?|[gl]e|in|is([A-Z]\w*)?|(greater|less)\w*|(starts|ends)_?with|regexp?|pattern|includes?|exists|empty|not_?(equals?|contains?|empty|null)|(min|max)(imum|length|items)|at(least|most)|(any|all)of|between|to(be|equal|have|contain|match)\w*)$/;
 
@@ -21,7 +23,7 @@ const reasonOf = (error: unknown): string => (error instanceof Error ? error.mes
 
 /** Reports a JMESPath expression that does not compile. */
 export function checkExpression(expression: string, report: (message: string) => void): void {
-  // A variable may stand for a name or for an index.
+  // A `{{variable}}` may stand for a name or for an index, so both are tried as placeholders. One of them must compile.
   const errors = ['x', '0'].map((standIn) => {
     try {
       compile(withStandIns(expression, standIn));
@@ -30,7 +32,8 @@ export function checkExpression(expression: string, report: (message: string) =>
       return reasonOf(error);
     }
   });
-  if (!errors.includes(undefined)) report(`invalid JMESPath expression: ${errors[0]}`);
+  const compiles = errors.includes(undefined);
+  if (!compiles) report(`invalid JMESPath expression: ${errors[0]}`);
 }
 
 function checkPattern(field: Field, pattern: string): void {
@@ -46,7 +49,8 @@ function checkPattern(field: Field, pattern: string): void {
 
 /**
  * Reads an expected value in a spec file: either a plain value, or a map of conditions such as `{ min: 1 }`.
- * @param subject the type of the tested value, if it is known. Only a value of unknown type can equal a map.
+ * @param subject the type of the tested value, if it is known. A map is then always read as conditions. Otherwise it is read as a plain
+ * value, unless one of its keys looks like a condition.
  */
 export function readMatcher(field: Field, subject?: JsonType): Matcher {
   const isConditions = isMap(field.value) && (subject !== undefined || field.keys.some(looksLikeCondition));
@@ -55,10 +59,12 @@ export function readMatcher(field: Field, subject?: JsonType): Matcher {
   const unknown = field.keys.filter((key) => !CONDITIONS.includes(key));
   const escapeHint = subject === undefined ? '. To compare with a map, write { equals: MAP }' : '';
   for (const key of unknown) {
-    field.get(key).failKey(`unknown condition${didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`}${escapeHint}`);
+    const suggestion = didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`;
+    field.get(key).failKey(`unknown condition${suggestion}${escapeHint}`);
   }
   if (unknown.length > 0) return {};
 
+  // `length` and `not` hold nested matchers, which are read from their own fields below.
   const { length: _length, not: _not, type, ...plain } = field.readValidKeys(conditionsSchema) ?? {};
   if (plain.matches !== undefined) checkPattern(field.get('matches'), plain.matches);
   if ((plain.min ?? -Infinity) > (plain.max ?? Infinity)) field.get('min').fail('is greater than max, so no value can pass');
@@ -72,9 +78,9 @@ export function readMatcher(field: Field, subject?: JsonType): Matcher {
   };
 }
 
-/** Reads a matcher for the rows or keys of a store. A number, `min` and `max` can only mean the length of that list. */
+/** Reads a matcher for a list of SQL rows or Redis keys. A plain number, `min` and `max` become conditions on the length of that list. */
 export function readListMatcher(field: Field): Matcher {
-  const countingNumbers = ({ min, max, not, ...rest }: Matcher): Matcher => {
+  const moveNumbersToLength = ({ min, max, not, ...rest }: Matcher): Matcher => {
     const { equals, ...others } = rest;
     const count = {
       ...(typeof equals === 'number' ? { equals } : {}),
@@ -83,10 +89,10 @@ export function readListMatcher(field: Field): Matcher {
     return {
       ...(typeof equals === 'number' ? others : rest),
       ...(Object.keys(count).length === 0 ? {} : { length: { ...rest.length, ...count } }),
-      ...(not === undefined ? {} : { not: countingNumbers(not) }),
+      ...(not === undefined ? {} : { not: moveNumbersToLength(not) }),
     };
   };
-  return countingNumbers(readMatcher(field, 'array'));
+  return moveNumbersToLength(readMatcher(field, 'array'));
 }
 
 /** Reads a map from JMESPath expressions to matchers. */

@@ -9,6 +9,9 @@ import { readReferencedFile } from './referenced-files.js';
 import type { stepSchema } from './spec-schema.js';
 import { withStandIns } from './variables.js';
 
+// Reads a step that sends an HTTP request, in a spec (a test that the user writes in YAML).
+
+/** The validated keys of a step, without its identity (`as`) and its targets (`on`). */
 export type WrittenStep = Omit<z.output<typeof stepSchema>, 'as' | 'on'>;
 
 const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
@@ -21,13 +24,19 @@ const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 
 const MADE_UP =
   /(^|[-_ .])(wrong|invalid|bad|bogus|fake|dummy|expired|revoked|unknown|nonsense|garbage|nope|not|no|made.?up)(token)?($|[-_ .])/i;
 
+/** Replaces each `{{variable}}` in a header. No valid header contains this character. */
+const VARIABLE_MARK = '\0';
+const ONLY_VARIABLE_MARKS = /^\0*$/;
+const AUTH_SCHEME = /^\s*(Bearer|Basic|Token)\b/i;
+const COOKIE_NAME = /^\s*[\w.-]+=(?=[^=])/;
+
 /** Returns true if a header may hold a real secret: anything besides an auth scheme, cookie names, variables and a made-up value. */
 function holdsCredential(value: string): boolean {
-  const credentials = withStandIns(value, '\0')
-    .replace(/^\s*(Bearer|Basic|Token)\b/i, '')
+  const credentials = withStandIns(value, VARIABLE_MARK)
+    .replace(AUTH_SCHEME, '')
     .split(';')
-    .map((credential) => credential.replace(/^\s*[\w.-]+=(?=[^=])/, '').trim());
-  return credentials.some((credential) => !/^\0*$/.test(credential) && !MADE_UP.test(credential));
+    .map((credential) => credential.replace(COOKIE_NAME, '').trim());
+  return credentials.some((credential) => !ONLY_VARIABLE_MARKS.test(credential) && !MADE_UP.test(credential));
 }
 
 function headerProblem(name: string, value: string): string | undefined {
@@ -38,7 +47,7 @@ function headerProblem(name: string, value: string): string | undefined {
   return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, write a made-up value such as wrong-token';
 }
 
-/** Reads headers whose form is already validated. Their names become lower case. */
+/** Reads a map of headers that has passed the schema, and reports forbidden headers. The names become lower case. */
 export function readHeaders(headers: Field): Readonly<Record<string, string>> {
   return Object.fromEntries(
     headers.keys.map((written) => {
@@ -72,6 +81,7 @@ function readBody(step: Field, { json, form, multipart, body }: WrittenStep): Re
   return body === undefined ? undefined : { kind: 'text', text: body };
 }
 
+/** Reads a line such as `GET /health`. */
 function readRequestLine(field: Field, line: string): Pick<RequestAction, 'method' | 'path'> | undefined {
   const [, word = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
   if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address: write METHOD /path, and choose nodes with on');

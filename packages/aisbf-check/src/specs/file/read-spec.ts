@@ -8,6 +8,9 @@ import { readStep } from './read-step.js';
 import { expectSchema, specSchema, stepSchema } from './spec-schema.js';
 import { variablesIn } from './variables.js';
 
+// A spec is a test that the user writes in YAML. It has a list of `steps`, or the keys of a single step at its top level.
+// The key `as` names who sends a step (identities), and the key `on` names where the step goes (targets).
+
 const MAX_ATTEMPTS = 100;
 const MAX_NAME_LENGTH = 300;
 
@@ -16,15 +19,17 @@ const SINGLE_STEP_KEYS = Object.keys(stepSchema.shape).filter((key) => !['as', '
 
 const EXPECT_ONLY_KEYS = Object.keys(expectSchema.shape).filter((key) => !Object.hasOwn(stepSchema.shape, key));
 
-/** An expectation that is indented too little gets a better message than "unknown key". */
+/** Reports keys that belong under `expect` but are indented too little, and drops them, so that they are not reported as unknown keys too. */
 function withoutMisplacedKeys(step: Field): Field {
   const misplaced = step.keys.filter((key) => EXPECT_ONLY_KEYS.includes(key));
   for (const key of misplaced) step.get(key).failKey('belongs under expect');
   return step.without((key) => misplaced.includes(key));
 }
 
+/** Reads a text such as `2 of 3`: the spec passes if 2 of its 3 attempts pass. */
 function readPasses(field: Field): Spec['passes'] {
-  const [needed = 0, attempts = 0] = /^(\d+)\s*(?:of|out of|\/)\s*(\d+)$/.exec(String(field.value))?.slice(1).map(Number) ?? [];
+  const match = /^(\d+)\s*(?:of|out of|\/)\s*(\d+)$/.exec(String(field.value));
+  const [needed = 0, attempts = 0] = match?.slice(1).map(Number) ?? [];
   if (needed < 1 || needed > attempts) return field.fail('must say how many of how many attempts must pass, such as 2 of 3');
   return attempts > MAX_ATTEMPTS ? field.fail(`exceeds the limit of ${MAX_ATTEMPTS} attempts`) : { needed, attempts };
 }
@@ -41,7 +46,10 @@ function readName(field: Field, written: string | undefined): string | undefined
 
 const isHttpStep = (step: Field): boolean => !step.get('sql').exists && !step.get('redis').exists;
 
-/** Returns the `as` key that decides the identities of the tests. The default applies only if a step needs it, to avoid duplicate tests. */
+/**
+ * Returns the `as` key that lists the identities of a spec. The spec runs once for each of them. If every step that needs an identity
+ * names its own, the file's default is ignored, because it would only repeat the same test.
+ */
 function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Defaults): Field {
   const needingIdentity = steps.filter((step) => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username'));
   const [first = spec] = needingIdentity;
@@ -51,15 +59,17 @@ function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Default
 
 /** Returns the `on` key that decides where the tests run. It may be on the first step instead of on the spec. */
 function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field {
-  const [ofSpec, ofStep] = [spec.get('on'), firstStep.get('on')];
-  if (firstStep === spec || !ofStep.exists || ofStep.value === 'same') return ofSpec.or(defaults.field.get('on'));
-  if (ofSpec.exists) ofStep.failKey('the first step runs where its spec does: keep only one of the two on keys');
-  return ofSpec.or(ofStep);
+  const specTargets = spec.get('on');
+  const stepTargets = firstStep.get('on');
+  const stepNamesTargets = firstStep !== spec && stepTargets.exists && stepTargets.value !== 'same';
+  if (!stepNamesTargets) return specTargets.or(defaults.field.get('on'));
+  if (specTargets.exists) stepTargets.failKey('the first step runs where its spec does: keep only one of the two on keys');
+  return specTargets.or(stepTargets);
 }
 
 /**
- * Reads and validates one spec (a user's own test), with the variables of its `each` key already filled in.
- * Errors are reported on the fields. Returns undefined if they make the spec unusable.
+ * Reads and validates one spec. Errors are reported on the fields. Returns undefined if they make the spec unusable.
+ * @param eachNames the variables of a parameterized spec (key `each`). Their values are already filled in.
  */
 export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, eachNames: readonly string[]): Spec | undefined {
   const written = withoutMisplacedKeys(spec).readValidKeys(specSchema);
@@ -68,8 +78,11 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const name = readName(spec.get('name'), written.name);
 
   const hasSteps = spec.get('steps').exists;
-  for (const key of hasSteps ? SINGLE_STEP_KEYS : []) if (spec.get(key).exists) spec.get(key).failKey('belongs inside one of the steps');
-  const stepFields = hasSteps ? (written.steps === undefined ? [] : spec.get('steps').items) : [spec];
+  if (hasSteps) {
+    for (const key of SINGLE_STEP_KEYS) if (spec.get(key).exists) spec.get(key).failKey('belongs inside one of the steps');
+  }
+  const listedSteps = written.steps === undefined ? [] : spec.get('steps').items;
+  const stepFields = hasSteps ? listedSteps : [spec];
   const cleanupFields = written.cleanup === undefined ? [] : spec.get('cleanup').items;
   const allFields = [...stepFields, ...cleanupFields];
   const [firstStep = spec] = stepFields;
@@ -77,11 +90,12 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const identityField = identityFieldOf(spec, allFields, defaults);
   const identities = identityField.exists ? readIdentities(identityField, cluster) : [NOBODY];
   const on = readSpecTargets(targetFieldOf(spec, firstStep, defaults), cluster);
-  if (stepFields.length > 0 && !allFields.some(isHttpStep) && spec.get('on').exists)
-    spec.get('on').failKey('does not apply: sql and redis steps go to no node');
+  const hasOnlyStoreSteps = stepFields.length > 0 && !allFields.some(isHttpStep);
+  if (hasOnlyStoreSteps && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps go to no node');
 
+  // A step can capture values from its response as variables for later steps. This set grows as the steps are read.
   const captured = new Set<string>();
-  const specScope = {
+  const inheritedBySteps = {
     cluster,
     captured,
     allCaptures: new Set(allFields.flatMap((step) => step.get('capture').keys)),
@@ -91,21 +105,24 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     allowsCache: options.cache === 'allow',
     defaults,
   };
-  const readListedStep = (step: Field, isCleanup: boolean): readonly SpecStep[] => {
+  /** Returns the step as a list of one, or an empty list if the step is invalid. */
+  const readListedStep = (step: Field, { isCleanup }: { isCleanup: boolean }): readonly SpecStep[] => {
     const writtenStep = step === spec ? written : withoutMisplacedKeys(step).readValidKeys(stepSchema);
     if (writtenStep === undefined) return [];
     const stepIdentities = step !== spec && step.get('as').exists ? readIdentities(step.get('as'), cluster) : undefined;
-    const read = readStep(step, writtenStep, { ...specScope, identities: stepIdentities ?? identities, isCleanup });
+    const parsedStep = readStep(step, writtenStep, { ...inheritedBySteps, identities: stepIdentities ?? identities, isCleanup });
     const targets = step === firstStep ? 'same' : readStepTargets(step.get('on'), cluster);
-    if (read?.effect === 'spends' && stepIdentities === undefined && !identityField.exists) {
+    const callsProvider = parsedStep?.effect === 'spends';
+    const hasIdentity = stepIdentities !== undefined || identityField.exists;
+    if (callsProvider && !hasIdentity) {
       step.get('as').fail('is missing: which identity pays for this call? Write as: nobody to send no token');
     }
     for (const capture of step.get('capture').keys) captured.add(capture);
     const [as] = stepIdentities ?? [];
-    return read === undefined ? [] : [{ ...read, ...omitUndefined({ as }), on: targets }];
+    return parsedStep === undefined ? [] : [{ ...parsedStep, ...omitUndefined({ as }), on: targets }];
   };
-  const steps = stepFields.flatMap((step) => readListedStep(step, false));
-  const cleanup = cleanupFields.flatMap((step) => readListedStep(step, true));
+  const steps = stepFields.flatMap((step) => readListedStep(step, { isCleanup: false }));
+  const cleanup = cleanupFields.flatMap((step) => readListedStep(step, { isCleanup: true }));
 
   const passes = options.passes === undefined ? undefined : readPasses(spec.get('passes').or(defaults.field.get('passes')));
   const skip = options.skip === true ? 'the spec says skip: true' : options.skip;

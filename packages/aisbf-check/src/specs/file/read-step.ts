@@ -12,8 +12,11 @@ import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
 import { checkFreeze, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
 import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
+// Reads one step of a spec (a test that the user writes in YAML). A step has one action: a chat, an HTTP request, an SQL query or a Redis read.
+
 /** The settings that a step inherits from its spec and from the defaults of its file. */
 export interface StepScope extends VariableScope {
+  /** True if the spec may request a listing after which an AISBF node no longer refreshes (freezes) the user's configuration. */
   readonly mayFreezeConfig: boolean;
   readonly timeoutMs: number | undefined;
   readonly allowsCache: boolean;
@@ -34,6 +37,7 @@ const KEYS_BY_ACTION: Readonly<Record<Action['kind'], readonly string[]>> = {
 const ACTION_OPTIONS = [...new Set(Object.values(KEYS_BY_ACTION).flat())];
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000 };
+/** The limit for `within`, the time for which a step is repeated until it passes. */
 const MAX_WITHIN_MINUTES = 10;
 
 function readDurationMs(field: Field): number | undefined {
@@ -83,6 +87,7 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
   }
 }
 
+/** Reads `capture`: the values that the step takes from its response, as variables for later steps. `eachNames` are variables in use. */
 function readCaptures(field: Field, written: WrittenStep['capture'], isHttp: boolean, eachNames: readonly string[]): readonly Capture[] {
   return Object.entries(written ?? {}).flatMap(([name, value]): readonly Capture[] => {
     const entry = field.get(name);
@@ -94,7 +99,10 @@ function readCaptures(field: Field, written: WrittenStep['capture'], isHttp: boo
       checkExpression(json, (message) => entry.get('json').or(entry).fail(message));
       return [{ ...common, from: { kind: 'json', expression: json } }];
     }
-    if (header === undefined || json !== undefined) return entry.fail('needs either json or header') ?? [];
+    if (header === undefined || json !== undefined) {
+      entry.fail('needs either json or header');
+      return [];
+    }
     if (!isHttp) entry.get('header').failKey('only a chat or a request has headers');
     entry.get('header').read(headerName);
     return [{ ...common, from: { kind: 'header', name: header.toLowerCase() } }];
@@ -113,7 +121,8 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
   const defaultExpect = scope.isCleanup ? undefined : scope.defaults.field.get('expect');
   const expect = readExpect(step, stepKindOf(step, kind), defaultExpect);
-  const captures = readCaptures(step.get('capture'), written.capture, kind !== 'sql' && kind !== 'redis', scope.eachNames);
+  const isHttp = kind !== 'sql' && kind !== 'redis';
+  const captures = readCaptures(step.get('capture'), written.capture, isHttp, scope.eachNames);
   const withinMs = written.within === undefined ? undefined : readDurationMs(step.get('within'));
   for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);
   if (defaultExpect !== undefined) checkVariables(defaultExpect, scope);

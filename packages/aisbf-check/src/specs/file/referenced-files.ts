@@ -8,7 +8,7 @@ import type { JsonSchema } from '../../model/spec.js';
 import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
 
-/** Reads a file that a spec refers to. The path is relative to the folder of the spec file. */
+/** Reads a file that a spec (a user's YAML test) refers to. The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
   try {
     return readAttachmentBytes(resolve(dirname(field.source.file), path.replaceAll('\\', '/')));
@@ -38,10 +38,12 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
  * @param names the built-in schemas, which the error message suggests
  */
 export function readJsonSchema(field: Field, written: string | JsonSchema, names: readonly string[] = []): JsonSchema | undefined {
+  // A text without a dot or a slash is not taken for a path.
   if (typeof written === 'string' && !/[./\\]/.test(written)) {
     const choices = names.length === 0 ? '' : `, or one of ${names.join(', ')}`;
     return field.fail(`unknown schema${didYouMean(written, names)}: write a JSON Schema, the path of a file${choices}`);
   }
+  // A file is named by its path, or by `{ file: PATH }`.
   const reference = typeof written === 'object' && typeof written['file'] === 'string' ? written['file'] : written;
   const schema = typeof reference === 'string' ? readSchemaFile(field, reference) : reference;
   if (schema === undefined) return undefined;
@@ -50,6 +52,7 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, names
     return schema;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
+    // Keeps only the first problem of the validator's (Ajv's) message, without its prefixes.
     const shortReason = reason
       .replace(/^(strict mode|schema is invalid): /, '')
       .replace(/, data\/.*| ignored(?= in schema)/s, '')

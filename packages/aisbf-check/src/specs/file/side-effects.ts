@@ -6,10 +6,15 @@ import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { fillText, withStandIns } from './variables.js';
 
+// Finds the side effects of the steps in a spec (a test that the user writes in YAML), and reports steps that are unsafe to run.
+
+/** Returns whether the action makes a node call an AI provider. */
 export function reachesProvider(action: Action): boolean {
   if (action.kind !== 'request') return action.kind === 'chat';
   const { method, path, body } = action;
-  return isInferenceRequest(method, path, body?.kind === 'text' ? body.text : JSON.stringify(body?.kind === 'json' ? body.value : ''));
+  if (body?.kind === 'text') return isInferenceRequest(method, path, body.text);
+  const jsonBody = body?.kind === 'json' ? body.value : '';
+  return isInferenceRequest(method, path, JSON.stringify(jsonBody));
 }
 
 /**
@@ -28,12 +33,13 @@ export function effectOf(step: Field, action: Action, declared: Effect | undefin
 const SQL_QUOTED_OR_COMMENT = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*(?!M?!).*?(?:\*\/|$)|(?:--\s|#)[^\n]*/gs;
 const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
 
-/** A statement that begins with SELECT or WITH can still write a file, change rows or hold locks. */
+/** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
 export function checkStatementReads(sql: Field, statement: string): void {
   const keyword = SQL_WRITE.exec(withStandIns(statement).replace(SQL_QUOTED_OR_COMMENT, ' '))?.[0];
   if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
 }
 
+/** Returns the dedicated test user, which the cluster file marks with `harness: true`. */
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');
 
 /** A dashboard account with the username of the test user also counts as that user. */
@@ -62,17 +68,20 @@ const MODEL_LISTING = /^(models(\/.*)?|(providers|rotations|autoselects|autosele
 const CONFIG_LISTING = /^(providers|rotations|autoselects)$/;
 
 /**
- * Reports a step that would freeze a real user's configuration. A released node caches that configuration at the user's first listing
- * and does not refresh it (docs/internals/aisbf 12.B).
+ * Reports a request that would freeze a real user's configuration. A released AISBF node caches that configuration when the user first lists
+ * models or routes, and does not refresh it (see docs/internals/aisbf 12.B). A model listing is an error, and a route listing a warning.
  */
 export function checkFreeze(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
-  if (method !== 'GET' || username === undefined || username === testUserOf(cluster)?.username) return;
+  if (method !== 'GET' || username === undefined) return;
+  if (username === testUserOf(cluster)?.username) return;
+  // `routedPath` normalizes a path to the form that the node's router sees.
   const routed = routedPath(fillText(path, new Map([['username', username]])));
   const prefix = [username, encodeURIComponent(username)]
     .map((name) => `${routedPath(`/api/u/${name}`)}/`)
     .find((start) => routed.startsWith(start));
-  const listing = prefix === undefined ? '' : routed.slice(prefix.length);
+  if (prefix === undefined) return;
+  const listing = routed.slice(prefix.length);
   const message = `this listing freezes the configuration of ${username} on a released node: later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
   if (MODEL_LISTING.test(listing)) request.fail(message);
   else if (CONFIG_LISTING.test(listing)) request.warn(message);

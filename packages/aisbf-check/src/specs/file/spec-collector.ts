@@ -10,6 +10,14 @@ import { SpecLimits } from './spec-limits.js';
 import { specFileSchema } from './spec-schema.js';
 import { SpecSource } from './spec-source.js';
 
+/** Reading a parameterized spec stops after this many errors, because one mistake is usually repeated in every spec that it generates. */
+const MAX_ERRORS_OF_ONE_ITEM = 100;
+
+const NO_SPECS = 'the file holds no spec: add one, or remove the file';
+
+/** Keys that begin with `x-` are ignored, so that users can define YAML anchors below them. */
+const isAnchorKey = (key: string): boolean => key.startsWith('x-');
+
 /** Collects the specs (the user's own tests) from all files of one cluster. It checks that their names are unique and that they stay within the limits. */
 export class SpecCollector {
   readonly sources: SpecSource[] = [];
@@ -39,7 +47,7 @@ export class SpecCollector {
     for (const spec of specs) this.add(spec, defaults);
   }
 
-  /** Adds one item of a list of specs. An item with an `each` key expands to several specs. */
+  /** Adds one item of a list of specs. A parameterized item (key `each`) generates one spec for each combination of its variables. */
   add(written: Field, defaults: Defaults): void {
     if (this.limits.exceeded !== undefined) return;
     const template = written.without((key) => isAnchorKey(key) || key === 'each');
@@ -55,31 +63,35 @@ export class SpecCollector {
     if (this.limits.exceeded !== undefined) written.fail(this.limits.exceeded);
   }
 
+  /** Stores the spec, or reports that its name is taken. `eachNames` are the variables of a parameterized spec. */
   private register(spec: Spec, name: Field, eachNames: readonly string[]): void {
     this.limits.countLoaded(spec);
+    // The items of `routes` and `consistency` in the cluster file (short forms) are reported under spec names too.
+    if (checksByShortForm(this.cluster).has(spec.name)) {
+      name.fail(`${spec.name} of the cluster file has the same name`);
+      return;
+    }
     const first = this.byName.get(spec.name);
-    if (checksByShortForm(this.cluster).has(spec.name)) name.fail(`${spec.name} of the cluster file has the same name`);
-    else if (first === undefined) this.byName.set(spec.name, spec);
-    else if (eachNames.length > 0 && first.file === spec.file && first.at.line === spec.at.line) {
+    if (first === undefined) {
+      this.byName.set(spec.name, spec);
+      return;
+    }
+    const isFromSameItem = first.file === spec.file && first.at.line === spec.at.line;
+    if (eachNames.length > 0 && isFromSameItem) {
       const variables = eachNames.map((variable) => `{{${variable}}}`).join(', ');
       name.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
     } else name.fail(`the spec at ${first.file}:${first.at.line} has the same name`);
   }
 }
 
-/** A mistake in a spec with `each` is usually repeated in all of its combinations. */
-const MAX_ERRORS_OF_ONE_ITEM = 100;
-
-const NO_SPECS = 'the file holds no spec: add one, or remove the file';
-
-const isAnchorKey = (key: string): boolean => key.startsWith('x-');
-
 /** A file is a list of specs, or a map with that list under `specs`. */
 function specListOf(root: Field): Field | undefined {
   if (Array.isArray(root.value)) return root;
   if (root.value === null || root.value === undefined) return root.fail(NO_SPECS);
   if (root.get('name').exists && !root.get('specs').exists) return root.fail('a spec file is a list: begin each spec with "- name:"');
-  if (root.keys.length !== 1 && !root.get('specs').exists && !root.get('defaults').exists) {
+  const hasKnownKey = root.get('specs').exists || root.get('defaults').exists;
+  // A single unknown key may be a misspelt `specs`, which the schema reports below.
+  if (!hasKnownKey && root.keys.length !== 1) {
     return root.fail('not a spec file: it must be a list of specs, or have the key specs. Move it, or exclude it with "!PATH" under specs');
   }
   const written = root.readValidKeys(specFileSchema);

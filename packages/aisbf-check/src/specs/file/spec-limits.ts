@@ -2,7 +2,10 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Spec } from '../../model/spec.js';
 import { type Bindings, variablesIn } from './variables.js';
 
-/** The limits apply to all specs of one cluster together, after parameterized specs (`each`) are expanded. */
+/**
+ * A spec is a test definition that the user writes in YAML. With the key `each`, one written spec expands to many.
+ * The limits apply to all specs of one cluster together, after that expansion.
+ */
 export const MAX_SPECS = 20_000;
 const MAX_TESTS = 200_000;
 const MAX_CHARACTERS = 50_000_000;
@@ -17,9 +20,11 @@ function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): nu
   return Object.entries(value).reduce((size, [key, item]) => size + sizeOf(key, variableSizes) + sizeOf(item, variableSizes), 1);
 }
 
-function testsOf({ identities, on }: Spec, { nodes, entry }: Cluster): number {
-  if (on === 'all') return identities.length * (nodes.length + (entry === undefined ? 0 : 1));
-  return identities.length * (on === 'nodes' ? nodes : on).length;
+/** A spec runs as one test for each of its identities on each of its targets (nodes and the load balancer). */
+function countTests({ identities, on: targets }: Spec, { nodes, entry: balancer }: Cluster): number {
+  if (targets === 'all') return identities.length * (nodes.length + (balancer === undefined ? 0 : 1));
+  const targetCount = targets === 'nodes' ? nodes.length : targets.length;
+  return identities.length * targetCount;
 }
 
 /** Counts the specs of a cluster, their tests and their size, so that loading stops as soon as a limit is exceeded. */
@@ -31,15 +36,16 @@ export class SpecLimits {
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** Counts a spec before it is read. */
+  /** Counts a spec before it is parsed. `bindings` are the values of the `{{variables}}` in the template. */
   countWritten(template: unknown, bindings: Bindings): void {
     this.specs += 1;
-    this.writtenCharacters += sizeOf(template, new Map([...bindings].map(([name, value]) => [name, sizeOf(value)])));
+    const variableSizes = new Map([...bindings].map(([name, value]) => [name, sizeOf(value)]));
+    this.writtenCharacters += sizeOf(template, variableSizes);
   }
 
-  /** Counts a spec with its defaults and the files that it names, as the record will hold it. */
+  /** Counts a parsed spec, which includes its defaults and the contents of the files that it names. */
   countLoaded(spec: Spec): void {
-    this.tests += testsOf(spec, this.cluster);
+    this.tests += countTests(spec, this.cluster);
     this.loadedCharacters += sizeOf(spec);
   }
 

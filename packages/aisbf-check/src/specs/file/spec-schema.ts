@@ -3,7 +3,8 @@ import { id, positive, query, text } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 
 /*
- * The keys of a spec file. The loader validates with these schemas, and the build makes the JSON Schema for editors from them.
+ * The keys of a spec file, a YAML file in which users write their own tests (specs).
+ * The loader validates with these schemas, and the build makes the JSON Schema for editors from them.
  * Every key is optional here: the `read-*.ts` files report missing or conflicting keys.
  */
 
@@ -13,8 +14,9 @@ const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const textFields = z.record(z.string(), scalar);
 
 /** Marks a value that is validated separately. The JSON Schema refers to the definition of that name. */
-const part = (name: string) => z.unknown().meta({ allOf: [{ $ref: `#/definitions/${name}` }] });
-const matcher = part('matcher');
+const definedElsewhere = (name: string) => z.unknown().meta({ allOf: [{ $ref: `#/definitions/${name}` }] });
+/** An expected value: either a plain value, or a map of the conditions in `conditionsSchema`. */
+const matcher = definedElsewhere('matcher');
 const matchers = z.record(z.string(), matcher);
 
 export const conditionsSchema = z.strictObject({
@@ -70,7 +72,7 @@ export const expectSchema = z.strictObject({
 
 const message = z.object({ role: text.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
 
-/** These are all the fields that released nodes pass on to a provider (docs/internals/aisbf 1.6), and `prompt`. */
+/** The fields that released AISBF nodes pass on to a provider (see docs/internals/aisbf 1.6), and our shorthand `prompt`. */
 export const chatSchema = z
   .object({
     model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
@@ -97,7 +99,7 @@ const capture = z.strictObject({
 });
 
 export const stepSchema = z.strictObject({
-  chat: optional(part('chat')).describe('Sends a chat completion: the fields of the OpenAI request, or model and prompt.'),
+  chat: optional(definedElsewhere('chat')).describe('Sends a chat completion: the fields of the OpenAI request, or model and prompt.'),
   request: optional(z.string()).describe('Sends an HTTP request: METHOD /path.'),
   sql: optional(query).describe('Runs one SELECT statement on the MySQL of the cluster file.'),
   redis: optional(
@@ -116,7 +118,7 @@ export const stepSchema = z.strictObject({
   body: optional(z.string()).describe('The body of a request, sent as it is.'),
   as: optional(id).describe('The identity that sends this step, or nobody. Default: that of the spec.'),
   on: optional(oneOrMore(id)).describe('Where this step is sent: same (the default), others, nodes, balancer, or ids of nodes.'),
-  expect: optional(part('expect')).describe('What the response must be like.'),
+  expect: optional(definedElsewhere('expect')).describe('What the response must be like.'),
   capture: optional(z.record(z.string(), z.union([text, capture]))).describe(
     'Variables for later steps: a name with a JMESPath expression, or with { json | header, secret }.',
   ),
@@ -144,17 +146,19 @@ export const eachSchema = z.union([z.record(z.string(), values), z.array(z.recor
 
 export const specSchema = z.strictObject({
   name: optional(text).describe('What the spec demands. It is the name of its tests, and no other spec may have it.'),
-  each: optional(part('each')).describe('Variables with lists of values (one spec for each combination), or a list of such combinations.'),
+  each: optional(definedElsewhere('each')).describe(
+    'Variables with lists of values (one spec for each combination), or a list of such combinations.',
+  ),
   ...stepSchema.shape,
   ...specOptions,
-  steps: optional(z.array(part('step')).min(1, 'must not be empty')).describe('Several steps, which run in this order.'),
-  cleanup: optional(z.array(part('step'))).describe('Steps that run at the end, whatever happened.'),
+  steps: optional(z.array(definedElsewhere('step')).min(1, 'must not be empty')).describe('Several steps, which run in this order.'),
+  cleanup: optional(z.array(definedElsewhere('step'))).describe('Steps that run at the end, whatever happened.'),
 });
 
 const { headers, expect, timeoutMs, cache } = stepSchema.shape;
 export const defaultsSchema = z.strictObject({ ...specOptions, headers, expect, timeoutMs, cache });
 
 export const specFileSchema = z.strictObject({
-  defaults: optional(part('defaults')).describe('Keys for all specs of this file. Tags, headers and expectations are merged.'),
-  specs: optional(z.array(part('spec'))).describe('The specs.'),
+  defaults: optional(definedElsewhere('defaults')).describe('Keys for all specs of this file. Tags, headers and expectations are merged.'),
+  specs: optional(z.array(definedElsewhere('spec'))).describe('The specs.'),
 });

@@ -7,11 +7,11 @@ import type { JsonSchema, SourceLocation } from '../../model/spec.js';
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
 
-/** One file that holds specs, with the mistakes that were found in it so far. */
+/** One YAML file that holds specs (the user's own tests), with the mistakes that were found in it so far. */
 export class SpecSource {
   readonly errors: ValidationError[] = [];
   readonly warnings: ValidationError[] = [];
-  /** The schema files that its specs name, by path. Many specs may name the same one. */
+  /** Caches the JSON Schema files that the specs refer to, by path. Many specs may refer to the same file. */
   readonly schemaFiles = new Map<string, JsonSchema>();
 
   /** @param file the path relative to the working directory, with forward slashes */
@@ -27,7 +27,9 @@ export class SpecSource {
     return { line, column, text: this.yaml.lineText(line).slice(0, MAX_LINE_LENGTH) };
   }
 
+  /** Returns the errors or the warnings, each with its position in the file. */
   problems(kind: 'errors' | 'warnings'): readonly Problem[] {
+    // `problemsIn` adds the syntax errors of the YAML, which must not appear among the warnings.
     const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };
     return problemsIn(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
   }

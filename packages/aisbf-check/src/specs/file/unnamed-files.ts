@@ -5,17 +5,25 @@ import { readYaml } from '../../cluster-file/yaml-source.js';
 import { displayPath, filesOfEntry } from './find-spec-files.js';
 import { isMap } from './variables.js';
 
+// Finds spec files (YAML files with the user's own tests) that the user may have forgotten to list in the cluster file.
+
 /** The cluster file may lie in a large repository, so the search is shallow and reads a bounded number of files. */
 const NEARBY_FILES = ['specs/**/*.{yaml,yml}', '*.{yaml,yml}', '*/*.{yaml,yml}'];
 const MAX_FILES_READ = 200;
 
+/** Returns the items under the key `specs` of a parsed file, or the file's own items if it is a list. */
 const listIn = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
 
-/** CI workflows have names and steps too, so a file counts only if it has one of the actions of a spec. */
+/** A step of a spec has one of these keys. They tell specs from CI workflows, which have names and steps too. */
 const hasAction = (step: unknown): boolean =>
   isMap(step) && (isMap(step['chat']) || isMap(step['redis']) || typeof step['request'] === 'string' || typeof step['sql'] === 'string');
 
-const looksLikeSpec = (item: unknown): boolean => isMap(item) && 'name' in item && [item, item['steps']].flat().some(hasAction);
+function looksLikeSpec(item: unknown): boolean {
+  if (!isMap(item) || !('name' in item)) return false;
+  // A spec is a single step itself, or it has a list of steps.
+  const possibleSteps = [item, item['steps']].flat();
+  return possibleSteps.some(hasAction);
+}
 
 /** Returns undefined for an unreadable file. That is no error, because the search only produces a hint. */
 const yamlOf = (path: string): Promise<unknown> =>
@@ -34,6 +42,7 @@ export async function looksLikeSpecFile(path: string): Promise<boolean> {
 export async function unnamedSpecFiles(clusterFile: string): Promise<readonly string[]> {
   const folder = resolve(dirname(clusterFile));
   const entries = listIn(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
+  // An entry that begins with `!` excludes files. The user knows those files too.
   const named = new Set([resolve(clusterFile), ...entries.flatMap((entry) => filesOfEntry(entry.replace(/^!/, ''), folder))]);
   const found = await Promise.all(NEARBY_FILES.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
   const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));

@@ -1,13 +1,15 @@
+// Handles the `{{variables}}` in a spec (a test that the user writes in YAML) while the file is loaded.
+
 /** Matches `{{name}}`, with or without spaces inside the braces. */
 const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
 const ONLY_VARIABLE = new RegExp(`^${VARIABLE.source}$`);
 
 export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
 
-/** The runner fills these in. */
+/** These built-in variables get their values only when the test runs. */
 export const RUN_VARIABLES: readonly string[] = ['username', 'unique', 'node', 'cachePrefix', 'responsePrefix'];
 
-/** The variable values for one of the specs that a parameterized spec (`each`) expands to. */
+/** The values of variables, by name. A parameterized spec (key `each`) generates one spec for each such set of values. */
 export type Bindings = ReadonlyMap<string, unknown>;
 
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -3,12 +3,15 @@ import { destinationName, digest } from '../../model/key.js';
 import type { Json } from '../../model/test-result.js';
 import type { StepCall } from '../step-call.js';
 
+// Adjusts the body of a chat request that a user's test sends: it gets a token limit and a unique prompt.
+
 export type JsonFields = { readonly [field: string]: Json };
 
 /** The limit for a chat that sets none. It is enough for a tool call or a short JSON response. */
 const DEFAULT_MAX_TOKENS = 256;
+const MARKER_DIGEST_LENGTH = 20;
 
-/** Nodes drop `max_completion_tokens`, so its value is sent as `max_tokens` too. */
+/** Adds `max_tokens` if it is missing. AISBF nodes drop `max_completion_tokens`, so the value of that field is used if there is one. */
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
   'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
@@ -19,11 +22,14 @@ function prependMarker(message: Json, marker: string): Json {
   return { ...message, content: `${marker} ${typeof content === 'string' ? content : ''}` };
 }
 
-/** Nodes share a response cache, so the same chat on a second node would never reach the provider. This makes the messages unique. */
+/**
+ * Prepends a unique marker to the last user message, or else to the first message. Nodes share a response cache, so without the marker
+ * the same chat on a second node would never reach the provider.
+ */
 export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: StepCall): JsonFields {
   const { messages } = fields;
   if (!isJsonList(messages)) return fields;
-  const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], 20)}:`;
+  const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], MARKER_DIGEST_LENGTH)}:`;
   const lastOfUser = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
   const position = Math.max(0, lastOfUser);
   return { ...fields, messages: messages.map((message, index) => (index === position ? prependMarker(message, marker) : message)) };

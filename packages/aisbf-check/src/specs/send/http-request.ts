@@ -7,10 +7,15 @@ import { type MultipartField, NOBODY, type RequestAction, type RequestBody } fro
 import type { StepCall } from '../step-call.js';
 import { fillHeader, fillJson, fillPath, fillText, fillTexts, type Variables } from '../variables.js';
 
-/** The parts of a request that a spec's step defines. {@link httpRequest} adds the target and the credentials. */
+// Builds the HTTP request for a step of a spec (a test that the user wrote), with the step's `{{variables}}` filled in.
+
+const BOUNDARY_DIGEST_LENGTH = 24;
+const NO_VARIABLES: Variables = {};
+
+/** The parts of a request that a step defines. {@link httpRequest} adds the target and the credentials. */
 export type RequestParts = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'form' | 'rawBody'>;
 
-/** Specs have sessions of their own, so that a spec which logs out does not disturb the built-in checks. */
+/** Names the cookie jar of a dashboard account. Specs have their own jars, so that a spec which logs out does not disturb built-in checks. */
 export const sessionName = (account: string, to: Destination): string => `${account}'s spec session on ${destinationName(to)}`;
 
 /** The HTML standard escapes only these characters in the names of a multipart body. */
@@ -18,11 +23,12 @@ const multipartName = (name: string): string => name.replace(/["\r\n]/g, encodeU
 
 function multipart(fields: readonly MultipartField[], variables: Variables): Pick<RequestParts, 'rawBody' | 'headers'> {
   // The boundary depends on the content, so no captured value can contain it.
-  const boundary = `aisbf-check-${digest([fields, variables], 24)}`;
+  const boundary = `aisbf-check-${digest([fields, variables], BOUNDARY_DIGEST_LENGTH)}`;
   const parts = fields.flatMap(({ name, value, file }) => {
     const head = `--${boundary}\r\nContent-Disposition: form-data; name="${multipartName(name)}"`;
     if (file === undefined) return [`${head}\r\n\r\n${fillText(value, variables)}\r\n`];
-    const contentType = fillHeader(file.contentType, {});
+    // `fillHeader` only escapes the text here.
+    const contentType = fillHeader(file.contentType, NO_VARIABLES);
     return [`${head}; filename="${multipartName(file.name)}"\r\nContent-Type: ${contentType}\r\n\r\n`, { base64: value }, '\r\n'];
   });
   return { rawBody: [...parts, `--${boundary}--\r\n`], headers: { 'content-type': `multipart/form-data; boundary=${boundary}` } };
@@ -46,7 +52,9 @@ function bodyParts(body: RequestBody | undefined, variables: Variables): Omit<Re
 export function pathOf({ path, query = {} }: RequestAction, variables: Variables): string {
   const filled = fillPath(path, variables);
   const search = new URLSearchParams(fillTexts(query, variables)).toString();
-  return search === '' ? filled : `${filled}${filled.includes('?') ? '&' : '?'}${search}`;
+  if (search === '') return filled;
+  const separator = filled.includes('?') ? '&' : '?';
+  return `${filled}${separator}${search}`;
 }
 
 export function requestParts(action: RequestAction, variables: Variables): RequestParts {
@@ -57,17 +65,18 @@ export function requestParts(action: RequestAction, variables: Variables): Reque
 
 /** Builds the HTTP request for one step of a spec, with the token or the dashboard session of its identity. */
 export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
-  const isAccount = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
-  const bearer = isAccount || identity === NOBODY ? asNobody : asIdentity(identity);
-  const addressed = { to, bearer, ...(isAccount && { jar: sessionName(identity, to) }) };
+  const usesSession = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
+  const bearer = usesSession || identity === NOBODY ? asNobody : asIdentity(identity);
+  const addressed = { to, bearer, ...(usesSession && { jar: sessionName(identity, to) }) };
   const [pathWithoutQuery] = parts.path.split('?', 1);
   const { endpoints } = ctx.contract;
   return {
     kind: 'http',
-    // The id already determines the headers and the body. Omitting them keeps thousands of keys cheap to compute.
+    // The key identifies the request within the run. It omits the headers and the body, because the call's id already determines them.
     key: requestKey({ ...addressed, method: parts.method, path: parts.path, nth: id }),
     effect: step.effect,
-    factors: { ...factorsOf(to, bearer), ...(isAccount && { identity }) },
+    // Factors are the labels, such as node and identity, by which failures are grouped later.
+    factors: { ...factorsOf(to, bearer), ...(usesSession && { identity }) },
     ...addressed,
     ...parts,
     step: options,

@@ -8,17 +8,23 @@ import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { sessionName } from './http-request.js';
 
+// Logs in to the AISBF dashboard for specs, the tests that the user wrote.
+
 export const accountOf = ({ cluster }: CheckContext, id: string): DashboardAccount | undefined =>
   cluster.dashboards?.find((account) => account.id === id);
 
 /**
  * Logs a dashboard account in. Returns the login request if it failed, and undefined if it succeeded.
  * All specs share one login on each target, because 10 failed logins lock the account.
+ * This is a generator (`Judging`): `yield* observe(request)` lets the runner send the request, and waits for the outcome.
  */
 export function* failedLogin(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
   const form = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
-  const session = { ...form, jar: sessionName(account.id, to) };
-  const request: HttpRequest = { ...session, key: requestKey(session), step: {} };
+  const withCookieJar = { ...form, jar: sessionName(account.id, to) };
+  // The runner sends requests with the same key only once. `step` marks the request as part of a spec, here without special options.
+  const request: HttpRequest = { ...withCookieJar, key: requestKey(withCookieJar), step: {} };
   const http = httpResponseOf(yield* observe(request));
-  return http !== undefined && loginMeaning(responseView(http), http.headers['location']) === 'logged-in' ? undefined : request;
+  if (http === undefined) return request;
+  const isLoggedIn = loginMeaning(responseView(http), http.headers['location']) === 'logged-in';
+  return isLoggedIn ? undefined : request;
 }

@@ -11,28 +11,32 @@ import type { SpecTest } from '../step-call.js';
 import { stepTargets } from '../targets.js';
 import { sessionName } from './http-request.js';
 
+// A spec (a test that the user wrote) may create configuration for the dedicated test user, and delete it in its cleanup. Nodes keep the
+// deleted configuration in their caches, and the next run would report it as stale. So the nodes are told to reload it after the test.
+
+/** The nodes that must reload, and the test user's dashboard account, which requests the reload. */
 export interface Reload {
   readonly account: DashboardAccount;
   readonly nodes: readonly string[];
 }
 
-/**
- * Returns the nodes that must reload the test user's configuration after a spec test that changes the cluster, and the dashboard account for it.
- * A node caches what it has listed for a user even after a cleanup has deleted it, and the next run would report that as stale configuration.
- */
+/** Returns the reload that a test needs. Returns undefined if the spec changes nothing, or if the test user has no dashboard account. */
 export function reloadAfter({ ctx, spec, origin }: SpecTest): Reload | undefined {
   if (!changesCluster(spec)) return undefined;
   const username = testUserOf(ctx.cluster)?.username;
   const account = ctx.cluster.dashboards?.find((candidate) => candidate.username === username);
   const targets = spec.steps.flatMap((step) => stepTargets(ctx, step, origin));
-  return account && { account, nodes: [...new Set(targets.flatMap((to) => nodesBehind(ctx, to)))] };
+  const nodes = [...new Set(targets.flatMap((to) => nodesBehind(ctx, to)))];
+  return account && { account, nodes };
 }
 
-/** The responses do not matter: released nodes reload and then return 500. */
+/** Yields the reload requests to the runner and waits for them. The responses are ignored: released nodes reload and then return 500. */
 export function* sendReload(ctx: CheckContext, { account, nodes }: Reload, testId: string): Judging<void> {
+  // These options make the runner treat the requests as the test's cleanup: they are not queued, and are sent even after an interruption.
   const step = { isFollowUp: true, exclusiveTest: testId, cleanup: { acceptedStatuses: [] } } as const;
   const requests = nodes.map((node): HttpRequest => {
     const request = { ...reloadRequest(ctx, node, account, testId), jar: sessionName(account.id, toNode(node)) };
+    // `nth` makes the key unique to this test. The runner sends requests with the same key only once.
     return { ...request, key: requestKey({ ...request, nth: testId }), step };
   });
   yield* observeAll(requests);

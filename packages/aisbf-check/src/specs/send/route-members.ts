@@ -12,10 +12,15 @@ import { Secret } from '../../model/secret.js';
 import { NOBODY } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
 
-/** A caller without a token uses the global paths, as a global identity does. This token is never sent. */
+// Finds the providers behind the route (the model name) of a chat in a user's test. A route is one provider, or a rotation or an autoselect,
+// which choose among several members. A `Judging` function is a generator that yields requests to the runner: `yield*` reads like `await`.
+
+/** A caller without a token uses the same paths as an identity with a global token. This empty token is never sent. */
 const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(NOBODY, '') };
 
 export const callerOf = ({ ctx, identity }: StepCall): Identity => identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
+
+const isSingleProvider = (model: ModelRef): boolean => harmKind(model) === 'direct';
 
 /** The providers behind a route (the model name of a chat). Both lists are undefined if no node behind the target lists the route. */
 export interface RouteMembers {
@@ -25,27 +30,43 @@ export interface RouteMembers {
   readonly listed: readonly string[] | undefined;
 }
 
-function* membersOnNode(call: StepCall, node: string, model: ModelRef, isStream: boolean): Judging<readonly [Members, readonly string[]]> {
+/** Returns the members of the route as one node lists them, and the providers that a chat on that node may reach. */
+function* membersOnNode(
+  call: StepCall,
+  node: string,
+  model: ModelRef,
+  isStream: boolean,
+): Judging<{ readonly members: Members; readonly reachable: readonly string[] }> {
   const { ctx } = call;
   const members = yield* membersOf(ctx, toNode(node), model, callerOf(call));
-  if (harmKind(model) !== 'direct') return [members, yield* reachableProviders(ctx, toNode(node), members)];
-  if (isStream) yield* observeAll(yield* controlsFor(ctx, toNode(node), members.members));
-  return [members, members.providers];
+  if (!isSingleProvider(model)) {
+    const reachable = yield* reachableProviders(ctx, toNode(node), members);
+    return { members, reachable };
+  }
+  if (isStream) {
+    // One failed stream already starts a cooldown, so a plain chat must first show that the provider works.
+    const plainChats = yield* controlsFor(ctx, toNode(node), members.members);
+    yield* observeAll(plainChats);
+  }
+  return { members, reachable: members.providers };
 }
 
 /**
- * Reads the providers of a route, and sends the direct chats (controls) that the runner requires before a rotation, an autoselect or a stream.
+ * Returns the providers of a route. Before a rotation, an autoselect or a stream, it also sends a plain chat to each provider, because the
+ * runner requires proof that they work.
  * Ends the test case if the target is a node that does not respond.
  */
 export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> {
   const { ctx, to } = call;
   const attempts = yield* together(nodesBehind(ctx, to).map((node) => attempt(membersOnNode(call, node, model, isStream))));
   const [first] = attempts;
-  if (to.kind === 'node' && first?.kind === 'ended' && first.verdict.code === 'no-answer') end(first.verdict);
-  const known = attempts.flatMap((listing) => (listing.kind === 'value' ? [listing.value] : []));
+  // `attempt` returns either a value, or the result (`verdict`) with which the lookup ended early.
+  const gotNoResponse = first?.kind === 'ended' && first.verdict.code === 'no-answer';
+  if (to.kind === 'node' && gotNoResponse) end(first.verdict);
+  const known = attempts.filter((lookup) => lookup.kind === 'value').map(({ value }) => value);
   if (known.length === 0) return { reachable: undefined, listed: undefined };
-  const reachable = uniq(known.flatMap(([, providers]) => providers));
-  if (harmKind(model) === 'direct') return { reachable, listed: [model.id] };
-  const listed = uniq(known.flatMap(([members]) => members.listed ?? members.providers));
+  const reachable = uniq(known.flatMap((onNode) => onNode.reachable));
+  if (isSingleProvider(model)) return { reachable, listed: [model.id] };
+  const listed = uniq(known.flatMap(({ members }) => members.listed ?? members.providers));
   return { reachable, listed: listed.length === 0 ? undefined : listed };
 }

@@ -10,6 +10,10 @@ import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
 
+// Sends the `chat` step of a spec (a test that the user wrote).
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+
+/** Sends the chat with one combination of URL path and model name (a `ChatTarget`). */
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
   const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model });
@@ -29,7 +33,10 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
   );
 }
 
-/** Sends the chat of a spec's step. A user's route may be global or the user's own, so each model name is tried until the node accepts one. */
+/**
+ * Sends the chat of a step. A model may be global or belong to the user, and the two kinds are addressed differently. So each combination
+ * of path and model name is tried until the node accepts one. If the node accepts none, the first try is returned.
+ */
 export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentStep> {
   const { contract } = call.ctx;
   const name = fillText(action.model, call.variables);
@@ -38,9 +45,12 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
   let first: SentStep | undefined;
   for (const target of targets) {
     const sent = yield* sendTo(target, action, call);
-    const meaning = sent.request.kind === 'http' ? yield* meaningOf(sent.request) : undefined;
-    if (meaning === undefined || !isWrongTarget(meaning)) return sent;
+    if (sent.request.kind !== 'http') return sent;
+    const classifiedResponse = yield* meaningOf(sent.request);
+    if (classifiedResponse === undefined || !isWrongTarget(classifiedResponse)) return sent;
     first ??= sent;
   }
-  return first ?? end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${name}`));
+  if (first !== undefined) return first;
+  // There was nothing to try, so the test ends without being evaluated.
+  return end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${name}`));
 }

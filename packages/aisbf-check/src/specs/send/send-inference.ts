@@ -12,9 +12,13 @@ import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
 
+// Sends a step of a user's test that may reach an AI provider. After repeated failures, a node disables a provider for a while (cooldown),
+// for real users too. So each request describes its possible "harm": the providers that it may reach. The runner uses that to protect them.
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+
 /** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
 export interface Inference {
-  /** It is undefined if the request names no model that the contract knows. */
+  /** Undefined if the request names no model, or names it in an unknown format. */
   readonly model: ModelRef | undefined;
   readonly isChat: boolean;
   readonly isStream: boolean;
@@ -23,6 +27,7 @@ export interface Inference {
   partsFor(call: StepCall): RequestParts;
 }
 
+/** Builds a request that is marked as calling a provider (`spends`). Its labels (`factors`) name the providers, for the diagnosis. */
 export function inferenceRequest(call: StepCall, parts: RequestParts, chat: ChatHarm, provider?: string): HttpRequest {
   const request = httpRequest(call, parts);
   const factors = {
@@ -34,40 +39,44 @@ export function inferenceRequest(call: StepCall, parts: RequestParts, chat: Chat
 }
 
 /**
- * The runner sends a direct chat through the balancer only after its provider has responded on every node, so this sends it to the nodes first.
- * Returns true if all of them rejected it without calling a provider.
+ * Sends a chat for one provider to each node behind the balancer. The runner requires that before the chat goes through the balancer.
+ * Returns true if all nodes rejected the chat without calling the provider.
  */
 function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<boolean> {
   const results = yield* together(
     nodesBehind(call.ctx, call.to).map(function* (node): Judging<boolean> {
       const sent = yield* attempt(sendInference({ ...call, to: toNode(node) }, inference));
-      const meaning = sent.kind === 'value' && sent.value.request.kind === 'http' ? yield* meaningOf(sent.value.request) : undefined;
-      return meaning?.reachedProvider === false && meaning.code !== 'in-cooldown';
+      if (sent.kind !== 'value' || sent.value.request.kind !== 'http') return false;
+      const response = yield* meaningOf(sent.value.request);
+      return response?.reachedProvider === false && response.code !== 'in-cooldown';
     }),
   );
   return results.every(Boolean);
 }
 
+/** Returns the flags that the runner needs for a streamed chat. Ends the test if a stream is unsafe to send. */
 function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
   const { ctx, to, spec } = call;
   const chat = { identity: callerOf(call), model, stream: true } as const;
   const unsafe = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
   if (unsafe !== undefined) end(unsafe);
   const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
-  // A user's own provider is not marked: it never goes into cooldown, and it gets no preceding direct chat that the runner could wait for.
+  // `stream` makes the runner wait for a successful plain chat first. A user's own provider gets no such chat, and never goes into cooldown.
   return { ...(model.kind !== 'user-provider' && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
 }
 
-/** Determines which providers a request could push into cooldown (its "harm"), so that the runner can protect them. */
+/** Returns the possible harm of a request, and the providers (`members`) that the nodes list for its model. */
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
-  // Requests with unknown providers form a group, which the runner sends one by one and stops at the first failure of a provider.
+  // Requests with unknown providers get a group name (`sentinel`). The runner sends a group one by one, and stops at the first failure.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
   const kind = harmKind(model);
-  const stream = isStream ? yield* streamFlags(call, model, inference) : {};
+  let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
+  if (isStream) stream = yield* streamFlags(call, model, inference);
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
-  const isHarmless = call.to.kind === 'balancer' && kind === 'direct' && (yield* isRejectedByAllNodes(call, inference));
+  let isHarmless = false;
+  if (call.to.kind === 'balancer' && kind === 'direct') isHarmless = yield* isRejectedByAllNodes(call, inference);
   const group = reachable === undefined && { sentinel: groupOf({ identity: callerOf(call), model }) };
   return { harm: { kind, providers: isHarmless ? [] : reachable, ...group, ...stream }, members: listed };
 }

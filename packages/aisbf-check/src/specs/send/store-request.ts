@@ -6,18 +6,21 @@ import type { Action } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
 import { bindStatement, fillText } from '../variables.js';
 
+/** The action of a step that reads a data store (MySQL or Redis), in a test that the user wrote (a spec). */
 export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
 
 export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
 
+/** Fills in the step's `{{variables}}`. The call's `id` makes the request unique, because the runner sends equal requests only once. */
 function readOf(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
   if (action.kind === 'sql')
     return sqlRequest({ title: `of the spec ${spec.name}`, ...bindStatement(action.statement, variables), nth: id });
   if (action.command === 'ttl') return redisRequest({ name: 'ttl', key: fillText(action.key, variables) }, id);
+  // `globLiteral` escapes the values, so that they do not act as wildcards.
   return redisRequest({ name: 'scan', pattern: fillText(action.key, variables, globLiteral) }, id);
 }
 
-/** Builds the probe of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
+/** Builds the request of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
 export function storeRequest(action: StoreAction, call: StepCall): ReadRequest {
   const { options, pauseMs } = call;
   return { ...readOf(action, call), step: options, ...omitUndefined({ pauseMs }) };

@@ -8,6 +8,12 @@ import { rotationChat } from './rotation.js';
 import { type AutoselectOwner, selectionFor } from './selection.js';
 import { recordResponse } from './usage.js';
 
+// An autoselect is a route on which a model chooses one of several rotations (lists of providers with failover) for each chat.
+// A result of the kind `dict` is a completion that AISBF built itself, and one of the kind `object` comes from a provider's SDK.
+
+/** The cache key of a direct chat contains the provider's endpoint. That of an autoselect has none. */
+const NO_ENDPOINT = '';
+
 export interface AutoselectChat {
   readonly node: FakeNode;
   readonly autoselectId: string;
@@ -20,7 +26,9 @@ export interface AutoselectChat {
 function contentOf(result: ChatResult): string {
   if (result.kind !== 'dict' && result.kind !== 'object') return '';
   const choices = result.body['choices'];
-  return textOf(member(member(isList(choices) ? choices[0] : undefined, 'message'), 'content'));
+  const firstChoice = isList(choices) ? choices[0] : undefined;
+  const message = member(firstChoice, 'message');
+  return textOf(member(message, 'content'));
 }
 
 /** Returns whether the chosen rotation succeeded, so that no other needs to be tried. */
@@ -30,7 +38,7 @@ function hasSucceeded(result: ChatResult): boolean {
   return contentOf(result) !== '';
 }
 
-/** Sends the chat to the chosen rotation. Any other kind of choice fails, as it does on released nodes without streaming. */
+/** Sends the chat to the chosen rotation. A choice that is not a rotation fails, as it does for unstreamed chats on released nodes. */
 function chatWithChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
   const { node, owner, request, caller } = chat;
   const rotation = owner.rotations.get(choice);
@@ -43,7 +51,10 @@ interface Outcome {
   readonly choice: string;
 }
 
-/** Selects a rotation and sends it the chat. After a failure, it selects among the remaining ones. @throws the error of the last one */
+/**
+ * Selects a rotation and sends it the chat. After a failure, it selects among the remaining rotations.
+ * @throws the error of the last rotation
+ */
 async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
   const ordered = chat.autoselect.available_models
     .filter((model) => model.model_id.trim() !== '')
@@ -67,17 +78,17 @@ async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
 }
 
 /**
- * Handles a chat for an autoselect, a route on which a model chooses the rotation.
+ * Handles a chat for an autoselect.
  * The autoselect and the chosen rotation write the same cache entry, because both use the autoselect's id as the model.
  */
 export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> {
   const { node, request, caller } = chat;
   const startedAt = performance.now();
-  const cached = await readCached(node, request, '');
+  const cached = await readCached(node, request, NO_ENDPOINT);
   if (cached) return { kind: 'dict', body: cached };
   const { result, choice } = await tryChoices(chat);
   if (result.kind !== 'dict' && result.kind !== 'object') return result;
-  await writeCached(node, request, '', result.body);
+  await writeCached(node, request, NO_ENDPOINT, result.body);
   if (result.kind === 'dict') {
     const execution = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
     await recordResponse(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);

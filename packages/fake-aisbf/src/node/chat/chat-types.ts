@@ -2,7 +2,7 @@ import type { Json, JsonObject } from '../json.js';
 
 /** The fields of a chat request that are passed on to providers. All others are dropped. */
 export interface ChatRequest {
-  /** Absent when an autoselect sends its selection prompt to a rotation. */
+  /** Absent only in an internal request: the prompt with which an autoselect route lets a model choose where a chat goes. */
   readonly model?: string;
   readonly messages: readonly Json[];
   readonly temperature?: number | null;
@@ -22,13 +22,13 @@ export interface Caller {
 export interface ChatResponse {
   readonly kind: 'dict' | 'object';
   readonly body: JsonObject;
-  /** True if a direct call reached the provider and not the cache. Such responses have `Vary: Cookie`. */
+  /** True if a chat for one named provider really called that provider, and was no cache hit. Such responses have `Vary: Cookie`. */
   readonly executed?: boolean;
 }
 
 /**
- * The result of a chat. Released nodes treat `dict`, `object` and ready-made HTTP responses (`failed`, `stream`) differently:
- * failover headers, usage rows and autoselects work only with `dict`.
+ * The result of a chat: a completion, an HTTP error (`failed`) or a stream. The fake keeps `dict` and `object` completions apart because
+ * released nodes do: their failover headers, usage rows and autoselect routes work only with `dict`.
  */
 export type ChatResult =
   | ChatResponse

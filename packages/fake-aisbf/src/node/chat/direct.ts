@@ -10,6 +10,7 @@ import { readCached, writeCached } from './cached.js';
 import { type Caller, type ChatRequest, type ChatResponse, type ChatResult, estimateTokens } from './chat-types.js';
 import { recordEstimate, recordResponse } from './usage.js';
 
+/** A chat that names one provider directly, instead of a route that chooses among several. */
 export interface DirectChat {
   readonly node: FakeNode;
   readonly providerId: string;
@@ -18,10 +19,11 @@ export interface DirectChat {
   /** The provider's configuration as the node first read it. Its endpoint is part of the cache key. */
   readonly cachedConfig: ProviderConfig | undefined;
   readonly request: ChatRequest;
-  /** Null if the node itself sends the chat (an autoselect's selection prompt). No usage is recorded then. */
+  /** Null if the node sends the chat for its own purposes, to let a model choose a route. No usage is recorded then. */
   readonly caller: Caller | null;
 }
 
+/** Returns the error text for a disabled provider. Releases with this known bug (quirk) do not give the reason. */
 function cooldownDetail(node: FakeNode, id: string, reason: DisabledReason): string {
   if (node.quirks.has('unavailable-says-nothing')) return 'Provider temporarily unavailable';
   if (reason.kind === 'manual') return `Provider '${id}' is manually disabled from the dashboard (re-enable it there)`;
@@ -57,29 +59,31 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const { node, providerId, caller, request } = chat;
   const startedAt = performance.now();
   const endpoint = endpointOf(chat.cachedConfig);
-  const keyed = withoutPrefix(request, providerId);
-  const cached = await readCached(node, keyed, endpoint);
+  const requestForCache = withoutPrefix(request, providerId);
+  const cached = await readCached(node, requestForCache, endpoint);
+  // The kind `dict` marks a completion that AISBF built itself, as opposed to one from a provider's SDK.
   if (cached) return { kind: 'dict', body: cached };
   const provider = await enabledProvider(chat);
-  const execution = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
+  const usageDetails = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
   try {
     const response = await provider.chat(request);
     const result = response.kind === 'dict' ? { ...response, body: withContext(response.body, request) } : response;
-    await writeCached(node, keyed, endpoint, result.body);
+    await writeCached(node, requestForCache, endpoint, result.body);
     await provider.state.recordSuccess();
-    if (execution) await recordResponse(node, execution, result);
+    if (usageDetails) await recordResponse(node, usageDetails, result);
     return { ...result, executed: true };
   } catch (cause) {
     const passes429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
     if (!passes429) await provider.state.recordFailure();
-    if (execution) await recordEstimate(node, execution, cause instanceof Error ? cause.name : 'Exception');
-    throw new HttpError(passes429 ? 429 : 500, messageOf(cause), { cause }, true);
+    if (usageDetails) await recordEstimate(node, usageDetails, cause instanceof Error ? cause.name : 'Exception');
+    const providerWasCalled = true;
+    throw new HttpError(passes429 ? 429 : 500, messageOf(cause), { cause }, providerWasCalled);
   }
 }
 
 async function* directChunks(chat: DirectChat, provider: ProviderHandler): AsyncGenerator<string> {
   const { node, providerId, caller, request } = chat;
-  const execution = caller && {
+  const usageDetails = caller && {
     caller,
     providerId,
     model: request.model ?? 'unknown',
@@ -89,10 +93,11 @@ async function* directChunks(chat: DirectChat, provider: ProviderHandler): Async
   try {
     yield* provider.stream(request);
     await provider.state.recordSuccess();
-    if (execution) await recordEstimate(node, execution, null);
+    const errorType = null;
+    if (usageDetails) await recordEstimate(node, usageDetails, errorType);
   } catch (error) {
     await provider.state.recordFailure();
-    if (execution) await recordEstimate(node, execution, error instanceof Error ? error.name : 'Exception');
+    if (usageDetails) await recordEstimate(node, usageDetails, error instanceof Error ? error.name : 'Exception');
     // The status has already been sent, so only this event shows the failure to the client.
     yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
   }

@@ -3,6 +3,9 @@ import { isList, isObject, type Json, type JsonObject, member, textOf } from '..
 import { dumps } from '../python.js';
 import { unixNow } from './chat-types.js';
 
+// A rotation is a list of providers with failover. This file builds the notices that a client gets when a failover happened.
+
+/** A provider and one of its models. */
 export interface Served {
   readonly provider: string;
   readonly model: string;
@@ -14,6 +17,7 @@ export interface FailoverNotice {
   readonly banner: string;
 }
 
+/** Returns the notice, or undefined if the preferred provider and model were used. */
 export function failoverNotice(rotation: string, preferred: Served, used: Served): FailoverNotice | undefined {
   if (preferred.provider === used.provider && preferred.model === used.model) return undefined;
   return {

@@ -7,6 +7,7 @@ import { directChat, directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
 
 // These handlers serve chats for the routes in the node's configuration files. Global tokens and users with the admin role may use them.
+// A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
 
 export interface RouteCall {
   readonly node: FakeNode;
@@ -16,6 +17,7 @@ export interface RouteCall {
 
 const globalOwner = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
 
+/** Formats the keys as a Python list, as the error messages of released AISBF do. */
 export const keysText = (map: ReadonlyMap<string, unknown>): string => repr([...map.keys()]);
 
 /** Handles a chat for the global rotation `id`, which has no `rotation/` prefix. */

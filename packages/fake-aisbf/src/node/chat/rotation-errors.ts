@@ -4,7 +4,8 @@ import type { FakeNode } from '../node.js';
 import { dumps, repr } from '../python.js';
 import { type ChatResult, unixNow } from './chat-types.js';
 
-// When all providers of a rotation fail, released AISBF returns a completion whose text describes the failure. This file builds it.
+// A rotation is a list of providers with failover. When all of them fail, released AISBF returns a completion whose text describes the
+// failure. This file builds that completion. `dumps` and `repr` format values as Python does.
 
 interface Failure {
   readonly node: FakeNode;
@@ -32,11 +33,12 @@ async function* errorChunks(id: string, model: string, content: string, usage: J
   yield 'data: [DONE]\n\n';
 }
 
+/** Builds the response. The first line of `details` is a heading, which `headline` replaces in the text of the completion. */
 function errorCompletion(failure: Failure, headline: string, details: readonly string[], extraFields: JsonObject): ChatResult {
   const { rotationId, rotation, stream } = failure;
   const content = `${headline} Details:\n${details.slice(1).join('\n')}`;
   const id = `error-${rotationId}-${unixNow()}`;
-  // Python counts characters and JavaScript counts UTF-16 units, but a bullet is 1 in both.
+  // The release reports the length of the text as the number of tokens.
   const usage = { prompt_tokens: 0, completion_tokens: content.length, total_tokens: content.length };
   const httpStatus = rotation.notifyerrors ? 200 : 429;
   if (stream) return { kind: 'stream', status: httpStatus, chunks: errorChunks(id, rotationId, content, usage), error: true };

@@ -3,6 +3,7 @@ import type { FakeNode } from '../node.js';
 import { buildProvider } from '../provider-handler.js';
 import { disabledByCache } from '../provider-state.js';
 
+/** A model that a rotation (a list of providers with failover) can send a chat to. */
 export interface Candidate {
   readonly provider: string;
   readonly model: string;
@@ -30,11 +31,13 @@ export async function availableMembers(
       skipped.push(id);
       continue;
     }
-    // A provider that cannot be built breaks the whole rotation (500 text), as on released nodes.
+    // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on released nodes.
     const provider = await buildProvider(node, id, owner.ownerId);
+    // A member that lists no models uses all models of its provider.
+    const providerModels = (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));
     const models: readonly { readonly name: string; readonly weight?: number | undefined }[] = member.models?.length
       ? member.models
-      : (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));
+      : providerModels;
     if (provider.state.disabledReason() || models.length === 0) {
       skipped.push(id);
       continue;

@@ -12,6 +12,14 @@ import { allFailed, maxAttempts, noneAvailable } from './rotation-errors.js';
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimate, recordResponse } from './usage.js';
 
+// A rotation is a list of providers with failover. This file handles its chats as released AISBF does.
+// A completion of the kind `dict` was built by AISBF itself, and one of the kind `object` comes from a provider's SDK.
+
+/** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
+const NO_ENDPOINT = '';
+/** The error type in the usage row of a successful chat. */
+const NO_ERROR = null;
+
 export interface RotationChat {
   readonly node: FakeNode;
   readonly rotationId: string;
@@ -25,13 +33,14 @@ interface Attempt {
   readonly chat: RotationChat;
   readonly candidate: Candidate;
   readonly provider: ProviderHandler;
+  /** Tells the client that the preferred provider was not used. */
   readonly notice: FailoverNotice | undefined;
   readonly startedAt: number;
 }
 
 const maxTriesPerModel = 2;
 
-const executionOf = ({ chat, candidate, startedAt }: Attempt) => ({
+const usageDetailsOf = ({ chat, candidate, startedAt }: Attempt) => ({
   caller: chat.caller,
   providerId: candidate.provider,
   model: candidate.model,
@@ -46,14 +55,14 @@ async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   const response = await provider.chat({ ...request, model: candidate.model });
   const body = response.kind === 'dict' ? withContext(response.body, request) : response.body;
   await provider.state.recordSuccess();
-  await writeCached(node, request, '', body);
+  await writeCached(node, request, NO_ENDPOINT, body);
   if (response.kind === 'object') return { kind: 'object', body };
-  const shown = notice ? withNotice(body, notice) : body;
-  // A released node's memory cache holds the same object, so its hits include the notice that is added later. Redis hits do not.
-  if (notice && node.responses.backend === 'memory') await writeCached(node, request, '', shown);
+  const bodyForClient = notice ? withNotice(body, notice) : body;
+  // A released node adds the notice to the very object that its memory cache holds, so later hits include the notice. Redis hits do not.
+  if (notice && node.responses.backend === 'memory') await writeCached(node, request, NO_ENDPOINT, bodyForClient);
   // Only completions that AISBF builds itself (`dict`) get a usage row here.
-  await recordResponse(node, executionOf(attempt), { kind: 'dict', body });
-  return { kind: 'dict', body: shown };
+  await recordResponse(node, usageDetailsOf(attempt), { kind: 'dict', body });
+  return { kind: 'dict', body: bodyForClient };
 }
 
 async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, rest: AsyncIterator<string>): AsyncGenerator<string> {
@@ -62,10 +71,10 @@ async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, rest: 
     if (notice) yield noticeChunk(notice, candidate);
     for (let next = first; !next.done; next = await rest.next()) yield next.value;
     await provider.state.recordSuccess();
-    await recordEstimate(chat.node, executionOf(attempt), null);
+    await recordEstimate(chat.node, usageDetailsOf(attempt), NO_ERROR);
   } catch (error) {
     await provider.state.recordFailure();
-    await recordEstimate(chat.node, executionOf(attempt), error instanceof Error ? error.name : 'Exception');
+    await recordEstimate(chat.node, usageDetailsOf(attempt), error instanceof Error ? error.name : 'Exception');
     yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
   }
 }
@@ -84,7 +93,8 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
   const { node, rotation, owner, request } = chat;
   const failure = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
   const { candidates, skipped } = await availableMembers(node, rotation, owner);
-  const ordered = orderByPriority(node, `${chat.rotationId}:${owner.ownerId ?? ''}`, candidates);
+  const roundRobinKey = `${chat.rotationId}:${owner.ownerId ?? ''}`;
+  const ordered = orderByPriority(node, roundRobinKey, candidates);
   const preferred = ordered[0];
   if (preferred === undefined) return noneAvailable(failure, skipped);
   const givenUp: Candidate[] = [];
@@ -119,11 +129,11 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
 }
 
 /**
- * Handles a chat for a rotation, a list of providers with failover. On a cache miss, it tries them by weight, for up to 5 attempts.
+ * Handles a chat for a rotation. On a cache miss, it tries the providers by weight, for up to `maxAttempts` attempts.
  * @throws a plain error if one of the providers cannot be built
  */
 export async function rotationChat(chat: RotationChat): Promise<ChatResult> {
   const startedAt = performance.now();
-  const cached = await readCached(chat.node, chat.request, '');
+  const cached = await readCached(chat.node, chat.request, NO_ENDPOINT);
   return cached ? { kind: 'dict', body: cached } : tryCandidates(chat, startedAt);
 }

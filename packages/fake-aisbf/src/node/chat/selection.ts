@@ -10,14 +10,17 @@ import { directChat } from './direct.js';
 import { rotationChat } from './rotation.js';
 import type { RotationOwner } from './rotation-members.js';
 
+// An autoselect is a route that chooses one of several rotations (lists of providers with failover) for each chat. It asks an AI model,
+// the selection model, to make that choice. This file builds the prompt, sends it, and reads the choice from the reply.
+
 /** The owner of an autoselect, and the rotations that the autoselect can choose from. */
 export interface AutoselectOwner extends RotationOwner {
   readonly rotations: ReadonlyMap<string, RotationConfig>;
 }
 
 const selectionTtlMs = 3_600_000;
-const tailMessages = 5;
-const maxPartLength = 800;
+const taskMessageCount = 5;
+const maxMessageLength = 800;
 
 const defaultSystemPrompt =
   'Choose the one model of the list that fits the task. Answer with its id between aisbf_model_autoselection tags, nothing else.\n';
@@ -34,16 +37,21 @@ function partText(part: Json): string {
   return isObject(part) ? textOf(part['text']) : String(part);
 }
 
-function messageText(message: Json): string {
-  const content = member(message, 'content');
-  const raw = isList(content) ? content.map(partText).join(' ') : typeof content === 'string' ? content : repr(content);
-  const text = raw.trim();
-  return `${textOf(member(message, 'role')) || 'user'}: ${text.length > maxPartLength ? `${text.slice(0, maxPartLength)}...[truncated]` : text}`;
+function contentText(content: Json | undefined): string {
+  if (isList(content)) return content.map(partText).join(' ');
+  return typeof content === 'string' ? content : repr(content);
 }
 
-/** The last 5 messages are the current task. Earlier ones are its context. */
-const taskOf = (request: ChatRequest): string => request.messages.slice(-tailMessages).map(messageText).join('\n');
-const contextOf = (request: ChatRequest): string => request.messages.slice(0, -tailMessages).map(messageText).join('\n');
+function messageText(message: Json): string {
+  const role = textOf(member(message, 'role')) || 'user';
+  const text = contentText(member(message, 'content')).trim();
+  const shortened = text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}...[truncated]` : text;
+  return `${role}: ${shortened}`;
+}
+
+/** The last few messages are the current task. Earlier ones are its context. */
+const taskOf = (request: ChatRequest): string => request.messages.slice(-taskMessageCount).map(messageText).join('\n');
+const contextOf = (request: ChatRequest): string => request.messages.slice(0, -taskMessageCount).map(messageText).join('\n');
 
 function selectionRequest(node: FakeNode, autoselect: AutoselectConfig, request: ChatRequest, failed: readonly string[]): ChatRequest {
   const models = autoselect.available_models
@@ -55,7 +63,8 @@ function selectionRequest(node: FakeNode, autoselect: AutoselectConfig, request:
     failed.length === 0
       ? ''
       : `\n<aisbf_failed_models>${failed.join(', ')}</aisbf_failed_models>\n<aisbf_note>These have failed already: do not choose them.</aisbf_note>`;
-  const content = `${context ? `<aisbf_session_context>\n${context}\n</aisbf_session_context>\n` : ''}<aisbf_current_task>${taskOf(request)}</aisbf_current_task>
+  const contextBlock = context ? `<aisbf_session_context>\n${context}\n</aisbf_session_context>\n` : '';
+  const content = `${contextBlock}<aisbf_current_task>${taskOf(request)}</aisbf_current_task>
 <aisbf_autoselect_list>
 ${models}
 </aisbf_autoselect_list>
@@ -78,16 +87,16 @@ function callSelectionModel(
   node: FakeNode,
   owner: AutoselectOwner,
   selector: string,
-  probeRequest: ChatRequest,
+  selectionChat: ChatRequest,
 ): Promise<ChatResult> | undefined {
   const rotation = owner.rotations.get(selector);
-  if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: probeRequest, caller: anonymousCaller });
+  if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: selectionChat, caller: anonymousCaller });
   const slash = selector.indexOf('/');
   const providerId = slash < 0 ? selector : selector.slice(0, slash);
   const cachedConfig = node.config.providers.get(providerId);
   const model = slash < 0 ? cachedConfig?.models?.[0]?.name : selector.slice(slash + 1);
   if (cachedConfig === undefined || model === undefined) return undefined;
-  const request = { ...probeRequest, model };
+  const request = { ...selectionChat, model };
   return directChat({ node, providerId, ownerId: null, cachedConfig, request, caller: null });
 }
 
@@ -104,7 +113,8 @@ async function select(
     // The release can only read completions that it built itself (`dict`), so selection fails with an SDK's completion.
     if (result?.kind !== 'dict') return undefined;
     const choices = result.body['choices'];
-    const content = textOf(member(member(isList(choices) ? choices[0] : undefined, 'message'), 'content'));
+    const firstChoice = isList(choices) ? choices[0] : undefined;
+    const content = textOf(member(member(firstChoice, 'message'), 'content'));
     return /<aisbf_model_autoselection>(.*?)<\/aisbf_model_autoselection>/s.exec(content)?.[1]?.trim();
   } catch (error) {
     node.log(`Selection failed: ${error instanceof Error ? error.message : String(error)}`);

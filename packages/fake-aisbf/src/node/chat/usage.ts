@@ -3,6 +3,12 @@ import { type Json, member, numberOf } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { type Caller, type ChatResponse, estimateTokens } from './chat-types.js';
 
+// Stores the token usage of chats in the fake node's database.
+
+/** The assumed length of a completion if the provider reports no token count. */
+const ESTIMATED_COMPLETION_TOKENS = 50;
+
+/** The details of one chat that go into its usage row. */
 interface Execution {
   readonly caller: Caller;
   readonly providerId: string;
@@ -48,8 +54,9 @@ export function recordResponse(node: FakeNode, execution: Execution, result: Cha
   const prompt = numberOf(member(usage, 'prompt_tokens'));
   const completion = numberOf(member(usage, 'completion_tokens'));
   const total = numberOf(member(usage, 'total_tokens'));
-  const tokens = total || estimateTokens(execution.messages) + 50;
-  return record(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, null));
+  const tokens = total || estimateTokens(execution.messages) + ESTIMATED_COMPLETION_TOKENS;
+  const errorType = null;
+  return record(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, errorType));
 }
 
 /** Stores the usage of a stream or a failed chat, estimated from the prompt alone. */

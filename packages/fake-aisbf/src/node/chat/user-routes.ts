@@ -9,6 +9,11 @@ import { globalAutoselect, globalProvider, globalRotation, keysText, type RouteC
 import { rotationChat } from './rotation.js';
 
 // These handlers serve chats below `/api/u/{username}`: the user's routes from the database and, for admins, the global routes.
+// A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
+// `node.quirks` holds the known bugs of released AISBF that the fake imitates, with their Python error messages.
+
+/** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
+const NO_ENDPOINT = '';
 
 const badFormat =
   "Model must be in format 'provider/model', 'rotation/name', 'autoselect/name', 'user-provider/model', 'user-rotation/name', or 'user-autoselect/name'";
@@ -36,7 +41,7 @@ async function userRotationChat(call: RouteCall, id: string): Promise<ChatResult
   const request = { ...call.request, model: id };
   if (node.quirks.has('user-rotation-fails')) {
     // The release reads the cache before it hits this bug, and the cache key does not include the user.
-    const cached = await readCached(node, request, '');
+    const cached = await readCached(node, request, NO_ENDPOINT);
     if (cached) return { kind: 'dict', body: cached };
     throw new Error("'dict' object has no attribute 'providers'");
   }
