@@ -1,5 +1,7 @@
 import type { ClusterNode } from './cluster.js';
 
+// Compares the addresses in cluster files, to tell whether two files describe the same cluster.
+
 /** Normalises a URL to `host:port/path` for comparison. It ignores the case of the host, the protocol and a trailing slash. */
 export function addressOf(url: string): string {
   try {
@@ -12,25 +14,30 @@ export function addressOf(url: string): string {
 
 interface DeclaredAddress {
   readonly url: string;
+  /** The Host header to send instead of the host in `url`. */
   readonly host?: string;
 }
 
 /** The fields of a cluster file that identify the cluster. */
 export interface ClusterPlaces {
   readonly name: string;
+  /** The load balancer. */
   readonly entry?: DeclaredAddress;
   readonly nodes: readonly (DeclaredAddress & Pick<ClusterNode, 'id'>)[];
 }
 
-/** Several targets may share one address and differ only in the Host header. */
+/** Appends the Host header to the address, because several nodes may share one address and differ only in that header. */
 const addressWithHost = ({ url, host }: DeclaredAddress): string => (host === undefined ? addressOf(url) : `${addressOf(url)} (${host})`);
 
-/** An exported record replaces every address with a name that ends in `.invalid`. */
+/** False for a placeholder. `aisbf-check export` anonymises a run record by replacing every host with a name that ends in `.invalid`. */
 const isRealAddress = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);
 
-/** Returns the addresses of the balancer and the nodes, the balancer first. The list is empty for an exported record. */
-export const addressesOf = ({ entry, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] =>
-  [...new Set([...(entry === undefined ? [] : [entry]), ...nodes].map(addressWithHost))].filter(isRealAddress);
+/** Returns the addresses of the balancer and the nodes, the balancer first. The list is empty for an anonymised run record. */
+export function addressesOf({ entry: balancer, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] {
+  const targets: readonly DeclaredAddress[] = balancer === undefined ? nodes : [balancer, ...nodes];
+  const distinctAddresses = new Set(targets.map(addressWithHost));
+  return [...distinctAddresses].filter(isRealAddress);
+}
 
 /**
  * Whether two cluster files describe the same cluster. One shared address is enough, because nodes are added and moved, and names are not

@@ -20,16 +20,19 @@ import {
 } from './value-schemas.js';
 import type { ValueSources } from './value-sources.js';
 
+// The Zod schema of the cluster file, the YAML file in which a user describes a cluster. The `describe` texts are the help that editors show.
+
 /** The default key prefixes of released nodes (docs/internals/aisbf 5.1). */
 const DEFAULT_CACHE_PREFIX = 'aisbf:';
 const DEFAULT_RESPONSE_PREFIX = 'aisbf:response:';
 
-/** This exceeds any real chat request, and still fits into the memory of a run. */
+/** The upper limit of the key `entry.maxBodyBytes`. It exceeds any real chat request, and still fits into the memory of a run. */
 const MAX_REQUEST_BODY_BYTES = 64 * 1024 * 1024;
 
 const optional = z.exactOptional;
 
-const reprieve = {
+/** The keys of a temporary exception. A drained node and a waived finding both have them. */
+const exceptionKeys = {
   reason: text.describe('Why this is tolerated.'),
   link: optional(z.url('not a valid URL')).describe('The address of a ticket.'),
   expires: date.describe('The last day on which it applies, as YYYY-MM-DD.'),
@@ -94,6 +97,7 @@ const convergence = z.strictObject({
     .describe('true: checks may make changes although the name of the environment means production (prod, prd, live).'),
 });
 
+/** A route is a model name that the user's applications call. An identity is a caller with an API token. */
 const route = z.strictObject({
   id: id.describe('The name of the route in tests and findings.'),
   model: model.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
@@ -105,8 +109,11 @@ const route = z.strictObject({
   ),
 });
 
-/** The loader of specs validates it. The JSON Schema gets the definition from that loader too. */
-const specInPlace = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec' }] });
+/**
+ * A spec (a test that the user defines) that is written in the cluster file instead of a file of its own. Any map is accepted here,
+ * because the spec loader validates it later. That loader also supplies `#/definitions/spec` for the JSON Schema.
+ */
+const inlineSpec = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec' }] });
 
 const consistencyItem = z.strictObject({
   id: id.describe('The name of the item in tests and findings.'),
@@ -182,7 +189,7 @@ export function clusterSchema(sources: ValueSources) {
           url: httpUrl.describe('The address of the node.'),
           host: optional(text).describe('The Host header to send in place of the host of the address.'),
           tls: optional(tls).describe('TLS settings for this address.'),
-          drain: optional(z.strictObject(reprieve)).describe(
+          drain: optional(z.strictObject(exceptionKeys)).describe(
             'Marks the node as drained: it is not probed, and its absence is not a finding.',
           ),
           standby: optional(z.boolean()).describe(
@@ -252,7 +259,7 @@ export function clusterSchema(sources: ValueSources) {
     ).describe('The rate limit that the nodes should apply to a client.'),
     routes: z.array(route).default([]).describe('The routes that your applications call. Each is tested on every node.'),
     consistency: z.array(consistencyItem).default([]).describe('Responses that must be the same on all nodes.'),
-    specs: optional(z.union([text, z.array(z.union([text, specInPlace]))])).describe(
+    specs: optional(z.union([text, z.array(z.union([text, inlineSpec]))])).describe(
       'Folders, files and globs of spec files, relative to this file, or specs in place. "!PATH" excludes files.',
     ),
     limits: limits.prefault({}).describe('Time-outs, concurrency and sizes of a run.'),
@@ -271,7 +278,7 @@ export function clusterSchema(sources: ValueSources) {
         z.strictObject({
           finding: id.describe('The id of the finding.'),
           culprits: z.array(id).describe('Its suspects. All of them must match.'),
-          ...reprieve,
+          ...exceptionKeys,
         }),
       )
       .default([])

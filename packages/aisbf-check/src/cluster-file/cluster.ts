@@ -4,6 +4,9 @@ import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
 import type { ShortForm, Spec } from '../model/spec.js';
 
+// The types of a loaded cluster file, the YAML file in which a user describes a cluster. `Cluster`, at the end, is the whole file.
+// A `Reprieve` is a temporary exception with a reason and an expiry date.
+
 /** TLS settings of one node or of the balancer; paths are resolved against the cluster file's folder. */
 export interface Tls {
   readonly ca?: string;
@@ -21,9 +24,9 @@ export interface ClusterNode {
   readonly tls?: Tls;
   /** Marks the node as drained: it is not probed, and its absence is not a finding. */
   readonly drain?: Reprieve;
-  /** True if the balancer need not send it traffic, false if it must, and absent if that is unknown. */
+  /** True if the balancer may leave this node without traffic, false if the node must get traffic, and absent if that is unknown. */
   readonly standby?: boolean;
-  /** How many processes serve this address. If it is left out, several processes are a warning. */
+  /** The number of processes that serve this address. If it is not declared, finding several processes causes a warning. */
   readonly workers?: number;
   /** The client host under which MySQL sees this node. It is used only as supporting evidence. */
   readonly mysqlHost?: string;
@@ -51,7 +54,7 @@ export interface DashboardAccount {
   readonly password: Secret;
 }
 
-/** The load balancer in front of the nodes. */
+/** The load balancer in front of the nodes, which is the entry point of the cluster. */
 export interface Entry {
   readonly url: string;
   /** True if the balancer keeps a dashboard session on the node that created it. */
@@ -99,10 +102,11 @@ export interface Neighbour {
   readonly probe?: { readonly url: string; readonly tls?: Tls; readonly identity: Identity; readonly model: string };
 }
 
+/** The conditions that the response to a route's chat must meet. */
 export interface Expectation {
   /** HTTP status; default 200. */
   readonly status: number;
-  /** Name of a contract schema, default `chat`. */
+  /** The name of the built-in schema that the response must fit; default `chat`. */
   readonly schema?: string;
   /** The prompt of the chat. The default requests a one-word reply. */
   readonly prompt?: string;
@@ -112,12 +116,14 @@ export interface Expectation {
   readonly maxLatencyMs?: number;
   /** The maximum `usage.total_tokens` of one response. */
   readonly maxTokens?: number;
+  /** True if the route is also tested with a streamed response. */
   readonly streaming?: boolean;
 }
 
+/** A model name that the user's applications call. It is tested with a chat request on every node. */
 export interface Route {
   readonly id: string;
-  /** As written: `autoselect:chat-default` and `autoselect/chat-default` are the same. */
+  /** The model name as the user wrote it. `autoselect:chat-default` and `autoselect/chat-default` mean the same. */
   readonly model: string;
   /** Ids of the identities whose apps call it. */
   readonly identities: readonly string[];
@@ -126,7 +132,7 @@ export interface Route {
   readonly expect: Expectation;
   /** How long to wait for one chat, in milliseconds. */
   readonly timeoutMs?: number;
-  /** True sends the stream of `expect.streaming` even if it may put an Ollama provider into cooldown. */
+  /** True sends the streamed chat even if it may make the nodes suspend an Ollama provider for a while (a cooldown). */
   readonly forceStream?: boolean;
 }
 
@@ -137,8 +143,9 @@ export interface ConsistencyItem {
   readonly request: string;
   /** The id of the identity whose token is sent. Without it, no token is sent. */
   readonly as?: string;
-  /** JMESPath; default: the whole body. */
+  /** A JMESPath expression that selects the part to compare; default: the whole body. */
   readonly project?: string;
+  /** `agree`: all nodes return the same. `equal`: each returns `value`. `rows`: each returns what `sql` selects. */
   readonly expect: 'agree' | 'equal' | 'rows';
   readonly value?: unknown;
   readonly sql?: string;
@@ -152,7 +159,10 @@ export interface Limits {
   readonly bodyTimeoutMs: number;
   /** The total time of one request, from connecting to the last byte. */
   readonly requestTimeoutMs: number;
-  /** The time-outs that the cluster file sets. They also apply to chats, which otherwise have their own. If it is absent, all three apply. */
+  /**
+   * The time-outs that the user set in the cluster file. Only these apply to chat requests, which otherwise have a longer default.
+   * If this field is absent, all three time-outs apply to chat requests.
+   */
   readonly declaredTimeouts?: readonly TimeoutKey[];
   readonly maxBodyBytes: number;
   /** The maximum number of concurrent requests to one node. */
@@ -164,7 +174,7 @@ export interface Limits {
   readonly maxScannedKeys: number;
   /** The maximum difference between the clocks of nodes and stores. */
   readonly maxClockSkewMs: number;
-  /** The minimum time for which a run with the permission `spends` observes the nodes. */
+  /** The minimum time for which a run observes the nodes, if the run may send paid chats (the permission `spends`). */
   readonly observeMs: number;
   /** A certificate that expires in fewer days causes a warning. */
   readonly minCertificateDays: number;
@@ -223,9 +233,10 @@ export interface Budget {
   readonly costPerMillionTokens?: number;
 }
 
-/** Tolerates one finding. Every suspect must match. */
+/** Tolerates one finding (a problem that the diagnosis reports) until a date. */
 export interface Waiver extends Reprieve {
   readonly finding: string;
+  /** The components that the finding blames, such as node ids. All of them must match. */
   readonly culprits: readonly string[];
 }
 
@@ -252,6 +263,7 @@ export interface Cluster {
   readonly name: string;
   /** The cluster's own environment name, default `production`. */
   readonly environment: string;
+  /** The behaviour to expect of a node: that of the 0.99 releases, or that which AISBF's playbook describes. `auto` detects it. */
   readonly contract: 'auto' | 'aisbf-0.99' | 'playbook';
   /** The release of AISBF whose known defects apply, such as `0.99.87`. If it is absent, the release is detected. */
   readonly release?: string;
@@ -271,11 +283,12 @@ export interface Cluster {
   readonly rateLimit?: RateLimit;
   readonly routes: readonly Route[];
   readonly consistency: readonly ConsistencyItem[];
-  /** The specs of all files that the cluster file names. It is left out if the file has no `specs` key. */
+  /** The user-defined tests (specs) from all files that the key `specs` names. It is absent if the cluster file lacks that key. */
   readonly specs?: readonly Spec[];
-  /** Where the routes and consistency items are written. It is present whenever `specs` is. */
+  /** The position of each route and consistency item in the file, so that reports can list them among the specs. Present if `specs` is. */
   readonly shortForms?: readonly ShortForm[];
   readonly limits: Limits;
+  /** The side effects that a run may have beyond reading. */
   readonly allow: readonly Allowance[];
   /** The ids of the checks that must be evaluated. The default is all checks that the permissions allow. */
   readonly require?: readonly string[];

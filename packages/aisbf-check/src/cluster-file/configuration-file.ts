@@ -9,7 +9,7 @@ import type { ValueSources } from './value-sources.js';
 import { readYaml } from './yaml-source.js';
 import { toValidationErrors } from './zod-problems.js';
 
-/** The schemas of single values that other configuration files share with the cluster file. */
+/** The schemas of the values that other configuration files share with the cluster file: the "leaves" of their YAML trees. */
 export interface SharedLeaves extends Pick<ExternalValueSchemas, 'token' | 'httpUrl'> {
   readonly notify: ReturnType<typeof notifySchema>;
 }
@@ -19,7 +19,7 @@ export interface ConfigurationFile<T> extends Omit<ValueSources, 'folder'> {
   readonly path: string;
   /** The name of the file in messages, such as `fleet file`. */
   readonly name: string;
-  /** The page that describes its keys, for `aisbf-check explain`. */
+  /** The help page that describes the file's keys, as in `aisbf-check explain PAGE`. */
   readonly page: string;
   readonly schema: (shared: SharedLeaves) => z.ZodType<T>;
 }
@@ -37,9 +37,12 @@ export function sharedLeaves(sources: ValueSources): SharedLeaves {
 export function parseConfiguration<T>(text: string, { path, name, page, schema, ...sources }: ConfigurationFile<T>): T {
   const source = readYaml(text);
   const fileSchema = schema(sharedLeaves({ ...sources, folder: dirname(path) }));
+  // `notify.webhook: URL` is short for `notify.webhook: { url: URL }`.
   const value = withLongWebhook(source.value ?? {});
+  // The schema is used once, so compiling it (Zod's JIT) would take longer than it saves.
   const parsed = source.broken ? undefined : fileSchema.safeParse(value, { jitless: true });
-  const problems = problemsIn(source, parsed?.error === undefined ? [] : toValidationErrors(parsed.error.issues, fileSchema, value));
+  const schemaErrors = parsed?.error === undefined ? [] : toValidationErrors(parsed.error.issues, fileSchema, value);
+  const problems = problemsIn(source, schemaErrors);
   if (parsed?.success && problems.length === 0) return parsed.data;
   throw new ClusterFileError(path, problems, { summary: describeProblems({ file: path, name, page }, problems) });
 }

@@ -2,15 +2,20 @@ import { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
 import type { ValidationError } from './zod-problems.js';
 
+// Validates the rules of a cluster file that span several keys. These cross-checks also run on a file that has other mistakes, so the
+// schemas below never fail: they replace a missing or invalid value with an empty one.
+
+/** A missing or invalid text becomes `''`. The cross-checks skip such ids, because the main schema reports them. */
 const text = z.string().catch('');
 const anything = z.unknown().optional();
 const listOf = <T extends z.ZodType>(item: T) => z.array(item.catch(() => item.parse({}))).catch([]);
 
 const named = z.looseObject({ id: text, name: text });
 const store = z.looseObject({ responseCache: anything }).optional().catch(undefined);
+/** An identity is a caller with a token or a password. `harness: true` marks the dedicated test user. */
 const identity = z.looseObject({ id: text, kind: text, username: anything, harness: anything, token: anything, password: anything });
 
-/** The fields that the cross-checks read. The schema accepts invalid values, because the checks also run on files with other problems. */
+/** The fields of a cluster file that the cross-checks read. */
 const outline = z.looseObject({
   authentication: anything,
   mysql: store,
@@ -35,6 +40,7 @@ const outline = z.looseObject({
 });
 
 type Outline = z.infer<typeof outline>;
+type IdentityOutline = Outline['identities'][number];
 
 /** Validates the rules of a cluster file that span several keys: duplicate ids, references to unknown ids, and keys that depend on each other. */
 export function crossCheck(value: unknown): readonly ValidationError[] {
@@ -50,7 +56,7 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
     ...findDuplicates(
       'identities',
       'id',
-      file.identities.map((entry) => entry.id),
+      file.identities.map(({ id }) => id),
     ),
     ...findDuplicates(
       'routes',
@@ -67,9 +73,9 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
       'id',
       file.consistency.map((item) => item.id),
     ),
-    ...file.identities.flatMap((entry, index) => [
-      ...checkUsername(entry, ['identities', index]),
-      ...checkCredentials(entry, ['identities', index], file.authentication !== false),
+    ...file.identities.flatMap((caller, index) => [
+      ...checkUsername(caller, ['identities', index]),
+      ...checkCredentials(caller, ['identities', index], file.authentication !== false),
     ]),
     ...checkUsersNeedAuthentication(file),
     ...checkSingleResponseCache(file),
@@ -98,31 +104,28 @@ function findDuplicates(list: string, key: string, ids: readonly string[]): read
   });
 }
 
-function checkUsername(entry: Outline['identities'][number], path: readonly (string | number)[]): readonly ValidationError[] {
-  if (entry.kind !== 'user' || entry.username !== undefined) return [];
+function checkUsername({ kind, username }: IdentityOutline, path: readonly (string | number)[]): readonly ValidationError[] {
+  if (kind !== 'user' || username !== undefined) return [];
   return [{ path: [...path, 'username'], at: 'value', message: 'is missing: which user owns this token?' }];
 }
 
-function checkCredentials(
-  entry: Outline['identities'][number],
-  path: readonly (string | number)[],
-  needsToken: boolean,
-): readonly ValidationError[] {
-  if (!['global', 'user', 'dashboard'].includes(entry.kind)) return [];
-  const [needed, forbidden] = entry.kind === 'dashboard' ? (['password', 'token'] as const) : (['token', 'password'] as const);
+/** A dashboard account needs a username and a password. Any other identity needs a token, unless authentication is disabled. */
+function checkCredentials(caller: IdentityOutline, path: readonly (string | number)[], isAuthEnabled: boolean): readonly ValidationError[] {
+  const { kind } = caller;
+  if (!['global', 'user', 'dashboard'].includes(kind)) return [];
+  const isDashboard = kind === 'dashboard';
+  const neededKey = isDashboard ? 'password' : 'token';
+  const forbiddenKey = isDashboard ? 'token' : 'password';
+  const needsCredential = isDashboard || isAuthEnabled;
   const missing = (key: string, why: string): ValidationError => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
-  return [
-    ...(entry[needed] === undefined && (needsToken || needed === 'password')
-      ? [missing(needed, `a ${entry.kind} identity needs one`)]
-      : []),
-    ...(entry[forbidden] === undefined
-      ? []
-      : [{ path: [...path, forbidden], at: 'key' as const, message: `a ${entry.kind} identity takes no ${forbidden}: remove it` }]),
-    ...(entry.kind === 'dashboard' && entry.username === undefined ? [missing('username', 'which dashboard account logs in?')] : []),
-    ...(entry.kind === 'dashboard' && entry.harness !== undefined
-      ? [{ path: [...path, 'harness'], at: 'key' as const, message: 'only a user identity can be the dedicated test user' }]
-      : []),
-  ];
+  const forbidden = (key: string, message: string): ValidationError => ({ path: [...path, key], at: 'key', message });
+
+  const errors: ValidationError[] = [];
+  if (needsCredential && caller[neededKey] === undefined) errors.push(missing(neededKey, `a ${kind} identity needs one`));
+  if (caller[forbiddenKey] !== undefined) errors.push(forbidden(forbiddenKey, `a ${kind} identity takes no ${forbiddenKey}: remove it`));
+  if (isDashboard && caller.username === undefined) errors.push(missing('username', 'which dashboard account logs in?'));
+  if (isDashboard && caller.harness !== undefined) errors.push(forbidden('harness', 'only a user identity can be the dedicated test user'));
+  return errors;
 }
 
 function checkUsersNeedAuthentication({ authentication, identities }: Outline): readonly ValidationError[] {
@@ -137,8 +140,8 @@ function checkSingleResponseCache({ mysql, redis }: Outline): readonly Validatio
 }
 
 function checkSingleTestUser({ identities }: Outline): readonly ValidationError[] {
-  // A global identity that is marked as the test user is accepted here. The checks detect that mistake on the nodes.
-  const [first, ...others] = identities.flatMap((entry, index) => (entry.harness === true ? [index] : []));
+  // A global identity that is marked as the test user is accepted here. A run detects that mistake when it queries the nodes.
+  const [first, ...others] = identities.flatMap(({ harness: isTestUser }, index) => (isTestUser === true ? [index] : []));
   return others.map((index) => ({
     path: ['identities', index, 'harness'],
     at: 'value',
@@ -146,21 +149,24 @@ function checkSingleTestUser({ identities }: Outline): readonly ValidationError[
   }));
 }
 
+/** Routes and consistency items (in their key `as`) must name identities that exist and have a token. A route names each only once. */
 function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly ValidationError[] {
-  const known = identities.flatMap((entry) => (entry.id === '' || entry.kind === 'dashboard' ? [] : [entry.id]));
+  const known = identities.filter(({ id, kind }) => id !== '' && kind !== 'dashboard').map(({ id }) => id);
   const checkKnown = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
     id === '' || known.includes(id) ? [] : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, known)}` }];
   return [
-    ...routes.flatMap((route, r) => route.identities.flatMap((id, i) => checkKnown(id, ['routes', r, 'identities', i]))),
-    ...routes.flatMap((route, r) => {
+    ...routes.flatMap((route, routeIndex) =>
+      route.identities.flatMap((id, position) => checkKnown(id, ['routes', routeIndex, 'identities', position])),
+    ),
+    ...routes.flatMap((route, routeIndex) => {
       const firstIndexById = firstIndexes(route.identities);
-      return route.identities.flatMap((id, i): readonly ValidationError[] =>
-        id === '' || firstIndexById.get(id) === i
+      return route.identities.flatMap((id, position): readonly ValidationError[] =>
+        id === '' || firstIndexById.get(id) === position
           ? []
-          : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
+          : [{ path: ['routes', routeIndex, 'identities', position], at: 'value', message: `${id} is listed twice` }],
       );
     }),
-    ...consistency.flatMap((item, c) => checkKnown(item.as, ['consistency', c, 'as'])),
+    ...consistency.flatMap((item, itemIndex) => checkKnown(item.as, ['consistency', itemIndex, 'as'])),
   ];
 }
 
@@ -169,17 +175,14 @@ function checkConsistencyItems({ consistency: items, identities }: Outline): rea
     const problemAt = (key: string, message: string): readonly ValidationError[] => [
       { path: ['consistency', index, key], at: 'value', message },
     ];
-    const caller = identities.find((one) => one.id === item.as);
+    const caller = identities.find(({ id }) => id === item.as);
+    const lacksValue = item.expect === 'equal' && item.value === undefined;
+    const lacksQuery = item.expect === 'rows' && item.sql === undefined;
+    const lacksUser = item.request.includes('{username}') && caller?.kind !== 'user';
     return [
-      ...(item.expect === 'equal' && item.value === undefined
-        ? problemAt('value', 'is missing: "expect: equal" needs a value to compare with')
-        : []),
-      ...(item.expect === 'rows' && item.sql === undefined
-        ? problemAt('sql', 'is missing: "expect: rows" needs a query to compare with')
-        : []),
-      ...(item.request.includes('{username}') && caller?.kind !== 'user'
-        ? problemAt('as', '{username} in the request needs a user identity here')
-        : []),
+      ...(lacksValue ? problemAt('value', 'is missing: "expect: equal" needs a value to compare with') : []),
+      ...(lacksQuery ? problemAt('sql', 'is missing: "expect: rows" needs a query to compare with') : []),
+      ...(lacksUser ? problemAt('as', '{username} in the request needs a user identity here') : []),
     ];
   });
 }

@@ -4,7 +4,10 @@ export function encodingOf([first, second]: Uint8Array): 'utf-16le' | 'utf-16be'
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
 }
 
-/** The decoder puts this character in place of bytes in another encoding. That encoding is unknown, so readers reject it outside comments. */
+/**
+ * The Unicode replacement character, which `decodeText` returns for bytes that it cannot decode. A text that contains it was saved in
+ * some other, unknown encoding.
+ */
 export const UNDECODED = '\ufffd';
 
 /** Reads UTF-8 or UTF-16, without the byte order mark. */

@@ -1,8 +1,11 @@
 import { distance } from 'fastest-levenshtein';
 
+/** A suggestion may differ by one typo for this many letters. One typo is always allowed. */
+const LETTERS_PER_TYPO = 3;
+
 const sortedLetters = (word: string): string => [...word].sort().join('');
 
-/** Two swapped letters are one typo, not two. */
+/** Returns the edit distance of two words, except that two swapped letters count as one typo. */
 function countTypos(word: string, other: string): number {
   const edits = distance(word, other);
   return edits === 2 && sortedLetters(word) === sortedLetters(other) ? 1 : edits;
@@ -10,10 +13,11 @@ function countTypos(word: string, other: string): number {
 
 /** Returns ` (did you mean X?)` for the closest known word, or an empty text if none is close enough. */
 export function didYouMean(written: string, known: Iterable<string>): string {
+  const maxTypos = (word: string): number => Math.max(1, Math.floor(Math.max(word.length, written.length) / LETTERS_PER_TYPO));
   const scored = [...known]
-    .map((word) => ({ word, distance: countTypos(written.toLowerCase(), word.toLowerCase()) }))
-    .filter(({ word, distance }) => distance <= Math.max(1, Math.floor(Math.max(word.length, written.length) / 3)))
-    .sort((a, b) => a.distance - b.distance);
+    .map((word) => ({ word, typos: countTypos(written.toLowerCase(), word.toLowerCase()) }))
+    .filter(({ word, typos }) => typos <= maxTypos(word))
+    .sort((a, b) => a.typos - b.typos);
   const best = scored[0];
   return best === undefined ? '' : ` (did you mean ${best.word}?)`;
 }

@@ -14,6 +14,12 @@ export interface ClusterFileLookup {
   readonly cwd: string;
 }
 
+function whyNotFound(option: string | undefined, fromVariable: string | undefined, cwd: string): string {
+  if (option !== undefined) return `--cluster ${option} does not exist`;
+  if (fromVariable !== undefined) return `no --cluster is given, and $${CLUSTER_VARIABLE} names ${fromVariable}, which does not exist`;
+  return `no --cluster is given, $${CLUSTER_VARIABLE} is not set, and there is no ${DEFAULT_CLUSTER_FILE} in ${cwd}`;
+}
+
 /**
  * Returns the path of the cluster file: `--cluster FILE`, else `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder.
  * There is no fallback if the named file is missing, because a typo must not select another cluster.
@@ -27,15 +33,11 @@ export async function findClusterFile({ option, env, cwd }: ClusterFileLookup): 
     await access(path);
     return path;
   } catch (cause) {
-    const tried =
-      option !== undefined
-        ? `--cluster ${option} does not exist`
-        : fromVariable !== undefined
-          ? `no --cluster is given, and $${CLUSTER_VARIABLE} names ${fromVariable}, which does not exist`
-          : `no --cluster is given, $${CLUSTER_VARIABLE} is not set, and there is no ${DEFAULT_CLUSTER_FILE} in ${cwd}`;
+    const isDefaultFile = option === undefined && fromVariable === undefined;
+    const initArgument = isDefaultFile ? '' : ` ${written}`;
     throw new ClusterFileError(path, [], {
       cause,
-      summary: `Failed to find the cluster file: ${tried}. Please write one with aisbf-check init${option === undefined && fromVariable === undefined ? '' : ` ${written}`}, or name one with --cluster FILE (aisbf-check explain cluster-file describes every key).`,
+      summary: `Failed to find the cluster file: ${whyNotFound(option, fromVariable, cwd)}. Please write one with aisbf-check init${initArgument}, or name one with --cluster FILE (aisbf-check explain cluster-file describes every key).`,
     });
   }
 }

@@ -5,14 +5,17 @@ import { unquoted } from './typing-mistakes.js';
 import type { Path } from './yaml-source.js';
 import type { ValidationError } from './zod-problems.js';
 
-type File = z.output<ClusterSchema>;
+// Finds values in a cluster file that pass the schema but are probably mistakes.
+
+type ClusterFile = z.output<ClusterSchema>;
 
 const problemAt = (path: Path, message: string): ValidationError => ({ path, at: 'value', message });
 
 /** Endpoint paths that users copy from a client's settings or a browser. Any other path may be a real prefix of the balancer. */
 const ENDPOINT = /\/((api\/)?v1(\/(models|chat\/completions))?|api\/u\/.+|dashboard(\/login)?|health)$/;
 
-function endpointPaths({ entry, nodes }: File): readonly ValidationError[] {
+/** Finds base URLs that end in the path of an endpoint. The key `entry` is the load balancer. */
+function findEndpointPaths({ entry, nodes }: ClusterFile): readonly ValidationError[] {
   const targets = [
     ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry'] }]),
     ...nodes.map(({ url }, index) => ({ url, path: ['nodes', index] })),
@@ -24,19 +27,22 @@ function endpointPaths({ entry, nodes }: File): readonly ValidationError[] {
 }
 
 const DEFAULT_PORT = '17765';
-/** The default port with two digits swapped or one missing. A changed digit is no typo, because nodes on one machine differ that way. */
+/** The default port with two digits swapped or one missing. A changed digit is not listed, because 17766 may be a second node's real port. */
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
-function mistypedPorts({ nodes }: File): readonly ValidationError[] {
+/** Reports a node's port if it looks like a typo of the default port, and all other nodes use the default port. */
+function findMistypedPorts({ nodes }: ClusterFile): readonly ValidationError[] {
   const ports = nodes.map(({ url }) => new URL(url).port);
   const [deviatingPort, ...others] = ports.filter((port) => port !== DEFAULT_PORT);
-  if (deviatingPort === undefined || others.length > 0 || ports.length < 2 || !MISTYPED_PORTS.includes(deviatingPort)) return [];
+  const isOnlyDeviation = deviatingPort !== undefined && others.length === 0 && ports.length >= 2;
+  if (!isOnlyDeviation || !MISTYPED_PORTS.includes(deviatingPort)) return [];
   return [
     problemAt(['nodes', ports.indexOf(deviatingPort), 'url'], `is port ${deviatingPort} a typo? Every other node uses ${DEFAULT_PORT}`),
   ];
 }
 
-function storeUrls({ mysql, redis }: File) {
+/** Returns each MySQL and Redis URL of the file, with its key and its TLS settings. */
+function storeUrls({ mysql, redis }: ClusterFile) {
   const candidates = [
     ...(['url', 'writeUrl', 'nodesAccount'] as const).map((key) => ({ store: 'mysql', key, secret: mysql?.[key], tls: mysql?.tls })),
     { store: 'redis', key: 'url', secret: redis?.url, tls: redis?.tls },
@@ -45,20 +51,20 @@ function storeUrls({ mysql, redis }: File) {
 }
 
 /** Finds URL parameters with which other clients enable TLS, and which have no such effect here. */
-function tlsParameters(file: File, pattern: RegExp): readonly ValidationError[] {
+function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly ValidationError[] {
   return storeUrls(file).flatMap(({ store, key, url, tls }) => {
-    const found = tls === undefined && url.protocol !== 'rediss:' ? pattern.exec(url.search)?.[1] : undefined;
-    return found === undefined
-      ? []
-      : [problemAt([store, key], `?${found} does not enable TLS here: remove it, and add tls: {} under ${store}`)];
+    const usesTls = tls !== undefined || url.protocol === 'rediss:';
+    const parameter = usesTls ? undefined : pattern.exec(url.search)?.[1];
+    if (parameter === undefined) return [];
+    return [problemAt([store, key], `?${parameter} does not enable TLS here: remove it, and add tls: {} under ${store}`)];
   });
 }
 
 /** Finds URL parameters with which the MySQL driver cannot connect at all. */
-export const unusableParameters = (file: File): readonly ValidationError[] =>
-  tlsParameters(file, /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/).filter(({ path }) => path[0] === 'mysql');
+export const unusableParameters = (file: ClusterFile): readonly ValidationError[] =>
+  findTlsParameters(file, /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/).filter(({ path }) => path[0] === 'mysql');
 
-function quotedPasswords(file: File): readonly ValidationError[] {
+function findQuotedPasswords(file: ClusterFile): readonly ValidationError[] {
   const passwords = [
     ...storeUrls(file).map(({ store, key, url }) => ({ path: [store, key], value: decoded(url.password) })),
     ...file.identities.map(({ password }, index) => ({ path: ['identities', index, 'password'], value: password?.reveal() ?? '' })),
@@ -69,9 +75,9 @@ function quotedPasswords(file: File): readonly ValidationError[] {
 }
 
 /** Finds valid values in a cluster file that are probably mistakes. They are only warnings, because they may be intended. */
-export const likelyMistakes = (file: File): readonly ValidationError[] => [
-  ...endpointPaths(file),
-  ...mistypedPorts(file),
-  ...tlsParameters(file, /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|required?|verify[-_](ca|full|identity)))(&|$)/i),
-  ...quotedPasswords(file),
+export const likelyMistakes = (file: ClusterFile): readonly ValidationError[] => [
+  ...findEndpointPaths(file),
+  ...findMistypedPorts(file),
+  ...findTlsParameters(file, /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|required?|verify[-_](ca|full|identity)))(&|$)/i),
+  ...findQuotedPasswords(file),
 ];

@@ -17,29 +17,33 @@ import { valueLimitProblem } from './yaml-limits.js';
 import { readYaml, type YamlSource } from './yaml-source.js';
 import { toValidationErrors, type ValidationError } from './zod-problems.js';
 
-const outline = z.looseObject({ require: z.array(z.unknown()).catch([]) });
+// Loads a cluster file, the YAML file in which a user describes a cluster. The file may also name specs, which are user-defined tests.
+
+/** Reads only the key `require`, which lists the checks that must have a result. It also works on a file with other mistakes. */
+const requireKeySchema = z.looseObject({ require: z.array(z.unknown()).catch([]) });
 
 /** Finds the ids under `require` that no check has. It finds none if `checks` is not given. */
-function unknownRequired(value: unknown, checks: readonly string[] | undefined): readonly ValidationError[] {
-  const parsed = outline.safeParse(value);
+function findUnknownChecks(value: unknown, checks: readonly string[] | undefined): readonly ValidationError[] {
+  const parsed = requireKeySchema.safeParse(value);
   if (checks === undefined || !parsed.success) return [];
-  return parsed.data.require.flatMap((id, index): readonly ValidationError[] =>
-    typeof id !== 'string' || id === '' || checks.includes(id)
-      ? []
-      : [{ path: ['require', index], at: 'value', message: `no check has the id ${id}${didYouMean(id, checks)}` }],
-  );
+  return parsed.data.require.flatMap((id, index): readonly ValidationError[] => {
+    // The main schema reports an id that is empty or not a string.
+    if (typeof id !== 'string' || id === '') return [];
+    if (checks.includes(id)) return [];
+    return [{ path: ['require', index], at: 'value', message: `no check has the id ${id}${didYouMean(id, checks)}` }];
+  });
 }
 
 /** Finds nodes with the same address. Comparing such a node with itself would look like an agreement of two nodes. */
-function sameAddresses(
+function findDuplicateAddresses(
   nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[],
 ): readonly ValidationError[] {
-  const seen = new Map<string, string>();
+  const firstNodeIdByAddress = new Map<string, string>();
   return nodes.flatMap(({ id, url, host }, index): readonly ValidationError[] => {
     // Nodes may share one address and differ only in the Host header.
     const address = `${addressOf(url)} ${host ?? ''}`;
-    const first = seen.get(address);
-    if (first === undefined) seen.set(address, id);
+    const first = firstNodeIdByAddress.get(address);
+    if (first === undefined) firstNodeIdByAddress.set(address, id);
     return first === undefined
       ? []
       : [{ path: ['nodes', index, 'url'], at: 'value', message: `same address as ${first}: list each node once` }];
@@ -87,6 +91,7 @@ export async function loadCluster(
   if (!hasSpecs) return cluster;
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
+  // `shortForms` holds the positions of the routes and consistency items, which reports list among the specs.
   return { ...cluster, specs: await loadSpecs(path, source, cluster, warn), shortForms: readShortForms(path, source, cluster) };
 }
 
@@ -98,6 +103,7 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   return readCluster(readYaml(text), options).cluster;
 }
 
+/** Validates parsed YAML and builds the cluster. Errors are thrown together. Warnings go to `options.warn` if there is no error. */
 function readCluster(source: YamlSource, options: ParseOptions): { readonly cluster: Cluster; readonly hasSpecs: boolean } {
   if (source.broken) throw new ClusterFileError(options.file, source.problems);
   const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
@@ -107,17 +113,18 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   if (tooManyValues !== undefined) throw new ClusterFileError(options.file, [tooManyValues]);
   // The schema is used once, so compiling it would take longer than it saves.
   const parsed = schema.safeParse(value, { jitless: true });
-  const unknownChecks = unknownRequired(value, options.checks);
-  const findings = [
+  const unknownChecks = findUnknownChecks(value, options.checks);
+  const errors = [
     ...toValidationErrors(parsed.success ? [] : parsed.error.issues, schema, value),
     ...crossCheck(value),
     ...(parsed.success ? unusableParameters(parsed.data) : []),
     ...(options.warn === undefined ? unknownChecks : []),
   ];
-  const problems = problemsIn(source, findings);
+  const problems = problemsIn(source, errors);
   if (parsed.success && problems.length === 0) {
-    const warnings = [...unknownChecks, ...sameAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
+    const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const warning of problemsIn(source, warnings)) options.warn?.(warning);
+    // `withWrittenKeys` records which values the user set explicitly, as opposed to defaults.
     return { cluster: withWrittenKeys(toCluster(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
   }
   throw new ClusterFileError(options.file, problems);
@@ -134,6 +141,7 @@ function toCluster({ identities: listed, specs: _specs, ...rest }: z.output<Clus
   const dashboards = listed.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
     kind !== 'dashboard' || username === undefined || password === undefined ? [] : [{ id, username, password }],
   );
-  const composed = rest.redis !== undefined && isComposed(rest.redis.url, sources) ? { redis: { ...rest.redis, isUrlComposed: true } } : {};
-  return { ...rest, ...composed, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };
+  // A composed URL takes only a part, such as its password, from an environment variable.
+  const redis = rest.redis !== undefined && isComposed(rest.redis.url, sources) ? { redis: { ...rest.redis, isUrlComposed: true } } : {};
+  return { ...rest, ...redis, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };
 }

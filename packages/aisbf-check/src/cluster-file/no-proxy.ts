@@ -1,5 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 
+// Decides which hosts are reached without the HTTP proxy: this machine, and those in a NO_PROXY list.
+
 /** Normalises a host name: it removes the brackets of `[::1]` and the final dot of `localhost.`, and uses lower case. */
 const normaliseHost = (host: string): string =>
   host
@@ -13,7 +15,8 @@ const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'i
 function isWithin(address: string, range: string): boolean {
   const [, network, bits] = /^([^/]+)\/(\d{1,3})$/.exec(range) ?? [];
   if (network === undefined || isIP(address) === 0 || isIP(network) === 0) return false;
-  if (Number(bits) > (isIP(network) === 6 ? 128 : 32)) return false;
+  const maxPrefixBits = isIP(network) === 6 ? 128 : 32;
+  if (Number(bits) > maxPrefixBits) return false;
   const list = new BlockList();
   list.addSubnet(network, Number(bits), familyOf(network));
   return list.check(address, familyOf(address));
@@ -27,20 +30,24 @@ export function isLoopback(hostname: string): boolean {
 }
 
 /** Splits a NO_PROXY entry such as `example.com:8443`, `[fd00::1]:80` or `fd00::1` into host and port. */
-function entryOf(text: string): { readonly host: string; readonly port?: string } {
+function parseEntry(text: string): { readonly host: string; readonly port?: string } {
   if (isIP(text) === 6) return { host: text };
   const [, host, port] = /^(.*):(\d+)$/.exec(text) ?? [];
   return host === undefined || port === undefined ? { host: normaliseHost(text) } : { host: normaliseHost(host), port };
 }
 
+/** Whether a URL matches one entry of a NO_PROXY list. */
 function matches({ hostname, port, protocol }: URL, text: string): boolean {
   if (text === '*') return true;
   const host = normaliseHost(hostname);
   if (text.includes('/')) return isWithin(host, text);
-  const entry = entryOf(text.toLowerCase());
-  if (entry.port !== undefined && entry.port !== (port || (protocol === 'https:' ? '443' : '80'))) return false;
-  const name = entry.host.replace(/^\*?\./, '');
-  return host === name || (isIP(host) === 0 && name !== '' && host.endsWith(`.${name}`));
+  const entry = parseEntry(text.toLowerCase());
+  const effectivePort = port || (protocol === 'https:' ? '443' : '80');
+  if (entry.port !== undefined && entry.port !== effectivePort) return false;
+  const domain = entry.host.replace(/^\*?\./, '');
+  if (host === domain) return true;
+  const isHostName = isIP(host) === 0;
+  return isHostName && domain !== '' && host.endsWith(`.${domain}`);
 }
 
 /**

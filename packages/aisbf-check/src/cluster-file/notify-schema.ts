@@ -3,14 +3,17 @@ import { type ExternalValueSchemas, positive, text } from './value-schemas.js';
 
 const optional = z.exactOptional;
 
-/** Returns the schema of the `notify` key, which says where notifications go. */
+/**
+ * Returns the schema of the `notify` key, which says where notifications go.
+ * `token` is the schema of any secret value. Webhook addresses use it too, because whoever knows one can post to it.
+ */
 export const notifySchema = ({ token, httpUrl }: Pick<ExternalValueSchemas, 'token' | 'httpUrl'>) =>
   z
     .strictObject({
       remindAfterHours: positive.default(72).describe('An ongoing finding is reported again after this many hours.'),
       slack: optional(token).describe('Incoming webhook of Slack.'),
       teams: optional(token).describe('Webhook of a Teams workflow.'),
-      // Editors also allow the address alone, which `withLongWebhook` expands.
+      // Users may also write only the address, which is expanded to `{ url }` before validation. `meta` makes editors accept that form.
       webhook: optional(
         z
           .strictObject({ url: token, key: optional(token).describe('Signs each body with HMAC-SHA256.') })

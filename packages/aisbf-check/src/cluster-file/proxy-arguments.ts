@@ -1,16 +1,21 @@
 import type { Cluster, ProxyServer } from './cluster.js';
 import { proxyFor } from './proxy-for.js';
 
-// These functions return the proxy arguments for shell commands that reports suggest. They need no quoting, and contain no real credentials.
+// These functions return the proxy arguments for the shell commands that reports suggest.
+// The arguments need no shell quoting, and contain no real credentials.
 
 const LOGIN_PLACEHOLDER = 'USER:PASSWORD';
 
-/** Returns the proxy arguments for curl, or none if the address is reached directly. */
+/**
+ * Returns the proxy arguments for curl, or none if the address is reached directly.
+ * @param host a custom Host header; a proxy would replace it in a plain HTTP request, so such a request is tunnelled
+ */
 export function curlProxy(address: string, { proxy }: Cluster, host?: string): readonly string[] {
   const server = proxyFor(address, proxy);
   if (server === undefined) return [];
   const tunnel = host !== undefined && address.startsWith('http:') ? ['--proxytunnel'] : [];
-  return ['--proxy', server.url, ...(server.login === undefined ? [] : ['--proxy-user', LOGIN_PLACEHOLDER]), ...tunnel];
+  const login = server.login === undefined ? [] : ['--proxy-user', LOGIN_PLACEHOLDER];
+  return ['--proxy', server.url, ...login, ...tunnel];
 }
 
 /** Returns the proxy arguments for `openssl s_client`, which connects to a proxy over plain HTTP. */
@@ -26,7 +31,8 @@ export function proxyOption({ proxy }: Cluster): readonly string[] {
   if (proxy === undefined || proxy.by === 'file') return [];
   if (proxy.source === 'env') return ['--proxy', 'env'];
   const server = proxy.http ?? proxy.https;
-  return server === undefined ? [] : ['--proxy', withLogin(server)];
+  return server === undefined ? [] : ['--proxy', urlWithLoginPlaceholder(server)];
 }
 
-const withLogin = ({ url, login }: ProxyServer): string => (login === undefined ? url : url.replace('://', `://${LOGIN_PLACEHOLDER}@`));
+const urlWithLoginPlaceholder = ({ url, login }: ProxyServer): string =>
+  login === undefined ? url : url.replace('://', `://${LOGIN_PLACEHOLDER}@`);

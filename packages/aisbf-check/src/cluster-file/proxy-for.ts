@@ -10,8 +10,8 @@ export function proxyFor(address: string, setting: ProxySetting | undefined): Pr
 }
 
 /**
- * Whether requests to this address are forwarded by a proxy, which then manages the connections, and not tunnelled through it.
- * @param host a custom Host header; a forwarding proxy must replace that header (RFC 9112, 3.2.2), so it needs a tunnel
+ * Whether a proxy forwards the requests to this address, as opposed to tunnelling them. A forwarding proxy manages the connections itself.
+ * @param host a custom Host header, if any; a forwarding proxy would replace it (RFC 9112, 3.2.2), so such requests are tunnelled
  */
 export const isForwarded = (address: string, host: string | undefined, setting: ProxySetting | undefined): boolean =>
   host === undefined && proxyFor(address, setting) !== undefined && new URL(address).protocol === 'http:';
@@ -24,11 +24,13 @@ export interface ProxyUse {
 }
 
 /** Lists the proxy of each target in the cluster. Drained nodes are skipped, because they are not probed. */
-export function proxyUses({ nodes, entry, neighbours, proxy }: Cluster): readonly ProxyUse[] {
-  const use = (place: string, url: string): ProxyUse => ({ place, proxy: proxyFor(url, proxy)?.url });
+export function proxyUses({ nodes, entry: balancer, neighbours, proxy }: Cluster): readonly ProxyUse[] {
+  const proxyUse = (targetName: string, url: string): ProxyUse => ({ place: targetName, proxy: proxyFor(url, proxy)?.url });
+  const probedNodes = nodes.filter(({ drain }) => drain === undefined);
   return [
-    ...nodes.filter(({ drain }) => drain === undefined).map(({ id, url }) => use(id, url)),
-    ...(entry === undefined ? [] : [use('balancer', entry.url)]),
-    ...neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [use(`neighbour:${name}`, probe.url)])),
+    ...probedNodes.map(({ id, url }) => proxyUse(id, url)),
+    ...(balancer === undefined ? [] : [proxyUse('balancer', balancer.url)]),
+    // Neighbours are other environments on the same MySQL or Redis. Only those with a `probe` address get requests.
+    ...neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [proxyUse(`neighbour:${name}`, probe.url)])),
   ];
 }

@@ -3,6 +3,8 @@ import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
 import { ADDRESS_TOO_LONG, expand, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
+// Resolves the HTTP proxy that the key `proxy` of a cluster file, or the option `--proxy`, selects.
+
 /** The value of `proxy` that selects the proxy variables of the environment. */
 export const FROM_ENVIRONMENT = 'env';
 
@@ -17,14 +19,18 @@ const NO_PROXY_VARIABLES = ['no_proxy', 'NO_PROXY'] as const;
 /** Every variable that `proxy: env` reads. */
 export const PROXY_VARIABLES: readonly string[] = [...new Set([...VARIABLES.http, ...VARIABLES.https, ...NO_PROXY_VARIABLES])];
 
+/** The long form of the key `proxy`: an address, and the hosts that are reached without it. */
 export interface WrittenProxy {
   readonly url: string;
   readonly noProxy?: readonly string[];
 }
 
+/** Matches `USER:PASSWORD@` in an address, unless the password uses a `${NAME}` variable. */
+const LITERAL_PASSWORD = /^(\w+:\/\/)?[^/@]*:(?![^@]*\$\{)[^/@]+@/;
+
 const failed = (problem: string): { readonly ok: false; readonly problems: readonly string[] } => ({ ok: false, problems: [problem] });
 
-function decoded(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -46,16 +52,17 @@ function parseProxyUrl(address: string, name: string): Resolved<ProxyServer> {
     return failed('remove everything after the port: a proxy address has no path');
   const { origin, username, password } = url;
   if (username === '' && password === '') return { ok: true, value: { url: origin } };
-  return { ok: true, value: { url: origin, login: new Secret(name, `${decoded(username)}:${decoded(password)}`) } };
+  return { ok: true, value: { url: origin, login: new Secret(name, `${percentDecode(username)}:${percentDecode(password)}`) } };
 }
 
 /** Splits a value of NO_PROXY such as `10.0.0.0/8, .example.com`. */
-const listIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter((entry) => entry !== '');
+const splitNoProxy = (text: string): readonly string[] => text.split(/[\s,]+/).filter((entry) => entry !== '');
 
+/** Builds the proxy setting from variables such as HTTP_PROXY and NO_PROXY. */
 function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolved<ProxySetting> {
   const firstSetVariable = (names: readonly string[]): string | undefined => names.find((name) => (env[name] ?? '') !== '');
   const problems: string[] = [];
-  const server = (names: readonly string[]): ProxyServer | undefined => {
+  const readServer = (names: readonly string[]): ProxyServer | undefined => {
     const name = firstSetVariable(names);
     if (name === undefined) return undefined;
     const parsed = parseProxyUrl(env[name] ?? '', name);
@@ -63,26 +70,29 @@ function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolve
     problems.push(...parsed.problems.map((problem) => `the environment variable ${name}: ${problem}`));
     return undefined;
   };
-  const [http, https] = [server(VARIABLES.http), server(VARIABLES.https)];
+  const [http, https] = [readServer(VARIABLES.http), readServer(VARIABLES.https)];
   if (problems.length > 0) return { ok: false, problems: [...new Set(problems)] };
-  const servers = { ...omitUndefined({ http, https }) };
-  return { ok: true, value: { by, source: 'env', ...servers, noProxy: listIn(env[firstSetVariable(NO_PROXY_VARIABLES) ?? ''] ?? '') } };
+  const noProxyVariable = firstSetVariable(NO_PROXY_VARIABLES);
+  const noProxy = noProxyVariable === undefined ? [] : splitNoProxy(env[noProxyVariable] ?? '');
+  return { ok: true, value: { by, source: 'env', ...omitUndefined({ http, https }), noProxy } };
 }
 
 /**
  * Resolves a proxy setting, which is `env`, a URL with `${NAME}` for its password, or a URL with exceptions. Only `env` reads the proxy
  * variables of the environment, including NO_PROXY.
+ * @param by where the setting was given: in the cluster file, or as the option
  */
 export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['by'], sources: ValueSources): Resolved<ProxySetting> {
   if (written === FROM_ENVIRONMENT) return fromEnvironment(by, sources);
   const { url, noProxy = [] } = typeof written === 'string' ? { url: written } : written;
   if (url === FROM_ENVIRONMENT) return failed('write proxy: env, and list the exceptions in NO_PROXY');
   if (url.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
-  if (/^(\w+:\/\/)?[^/@]*:(?![^@]*\$\{)[^/@]+@/.test(url)) return failed(`never put a password in an address; write \${NAME} in its place`);
+  if (LITERAL_PASSWORD.test(url)) return failed(`never put a password in an address; write \${NAME} in its place`);
   const expanded = expand(url, sources);
   if (!expanded.ok) return expanded;
-  const names = [...url.matchAll(/\$\{(\w+)\}/g)].map((match) => match[1] ?? '');
-  const server = parseProxyUrl(expanded.value, names.length === 0 ? 'proxy' : names.join('+'));
+  const variableNames = [...url.matchAll(/\$\{(\w+)\}/g)].map((match) => match[1] ?? '');
+  const secretName = variableNames.length === 0 ? 'proxy' : variableNames.join('+');
+  const server = parseProxyUrl(expanded.value, secretName);
   if (!server.ok) return server;
   return { ok: true, value: { by, source: 'url', http: server.value, https: server.value, noProxy } };
 }

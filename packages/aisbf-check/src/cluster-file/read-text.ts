@@ -1,8 +1,10 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { decodeText, UNDECODED } from './decode-text.js';
 
+// Reads the files that a user names, with size limits, so that a wrong path cannot exhaust the memory.
+
 const MB = 1_000_000;
-/** A cluster file of 1,000 nodes has 0.1 MB, and a system's bundle of certificates 0.2 MB. */
+/** The limits are generous: a cluster file of 1,000 nodes has 0.1 MB, and a system's bundle of certificates 0.2 MB. */
 const MAX_CONFIGURATION_BYTES = 4 * MB;
 const MAX_SECRET_FILE_BYTES = 1 * MB;
 
@@ -28,6 +30,7 @@ export const readConfigurationText = async (path: string): Promise<string> => de
 function readAtMost(path: string, maxBytes: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
+    // The extra byte shows whether the file exceeds the limit.
     const buffer = Buffer.allocUnsafe(maxBytes + 1);
     let length = 0;
     while (length < buffer.length) {
@@ -44,7 +47,7 @@ function readAtMost(path: string, maxBytes: number): Buffer {
 /** Reads a token, password or key file. @throws if it is unreadable or too large */
 export const readSecretBytes = (path: string): Buffer => readAtMost(path, MAX_SECRET_FILE_BYTES);
 
-/** Reads a file that a spec names: a JSON Schema or an upload. @throws if it is unreadable or too large */
+/** Reads a JSON Schema or an upload that a user-defined test names. @throws if it is unreadable or too large */
 export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MAX_CONFIGURATION_BYTES);
 
 /** Reads a token file. Tokens are ASCII, so a file in an unknown encoding is read as Latin-1. @throws if it is unreadable or too large */

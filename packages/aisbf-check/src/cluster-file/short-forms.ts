@@ -1,9 +1,12 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 
+// A cluster file allows short forms, such as a plain URL in place of a node's `{ id, url }`. This file expands them to the long forms.
+// An identity is a caller with a token, and a route is a model name together with the identities that call it.
+
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const listOf = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
+const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
 /** The name of a cluster whose file sets none. */
 const DEFAULT_NAME = 'aisbf';
@@ -36,12 +39,12 @@ function expandIdentities(list: readonly unknown[]): readonly unknown[] {
     if (!isObject(identity)) return identity;
     const { username } = identity;
     if (username === undefined) return identity;
-    // A username that is a number is accepted here, so that the schema reports one error for it and not three.
+    // `String` keeps the id valid if the username is a number, so that the schema reports that mistake only once.
     return { id: String(username), kind: 'user', ...identity };
   });
 }
 
-/** The operator of a cluster without authentication has no token to declare, but every route needs a caller. */
+/** Adds an identity `anonymous` if only dashboard accounts are listed. Without authentication there are no tokens, but routes need a caller. */
 function withAnonymousCaller(identities: readonly unknown[]): readonly unknown[] {
   const hasCaller = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
   return hasCaller ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
@@ -56,16 +59,18 @@ interface Caller {
   readonly isGlobal: boolean;
 }
 
-/** Expands a plain model to a route. A route without `identities` gets all that can call it. Global tokens cannot call user-defined models. */
+/** Expands a plain model name to a route. A route that lists no `identities` gets every identity that can call its model. */
 function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): readonly unknown[] {
   const taken = idsOf(list);
   const everyone = callers.map(({ id }) => id);
   const users = callers.filter(({ isGlobal }) => !isGlobal).map(({ id }) => id);
   const callersOf = (model: unknown): readonly string[] => {
+    // A model such as `user-rotation:fast` belongs to one user, and global tokens cannot call it.
     const belongsToUser = typeof model === 'string' && model.startsWith('user-');
-    // If there is no user, no identity can call it. The check then reports what to declare.
-    if (!belongsToUser || users.length === 0) return everyone;
-    // With several users the owner is unknown. The empty list makes the schema report that.
+    if (!belongsToUser) return everyone;
+    // Without a user, the route keeps all identities, so that the run can report which identity is missing.
+    if (users.length === 0) return everyone;
+    // With several users the owner is unknown. The empty list makes the schema ask for `identities`.
     return users.length > 1 ? [] : users;
   };
   return list.map((route) => {
@@ -78,14 +83,15 @@ function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): rea
   });
 }
 
+/** Returns the identities that call routes by default: all but dashboard accounts and the dedicated test user (`harness: true`). */
 const callersAmong = (identities: readonly unknown[]): readonly Caller[] =>
   identities.flatMap((identity) => {
-    if (!isObject(identity) || typeof identity['id'] !== 'string' || identity['kind'] === 'dashboard' || identity['harness'] === true)
-      return [];
+    if (!isObject(identity) || typeof identity['id'] !== 'string') return [];
+    if (identity['kind'] === 'dashboard' || identity['harness'] === true) return [];
     return [{ id: identity['id'], isGlobal: identity['kind'] === 'global' }];
   });
 
-/** `notify.webhook` may be its address alone, as `notify.slack` is. */
+/** Expands `notify.webhook: ADDRESS` to `notify.webhook: { url: ADDRESS }`. The address may also be given as `{ file: PATH }`. */
 export function withLongWebhook(file: unknown): unknown {
   if (!isObject(file) || !isObject(file['notify'])) return file;
   const { webhook } = file['notify'];
@@ -100,11 +106,11 @@ export function withLongWebhook(file: unknown): unknown {
 export function expandShortForms(written: unknown): unknown {
   const value = withLongWebhook(written);
   if (!isObject(value)) return value;
-  const nodes = listOf(value['nodes']);
+  const nodes = asList(value['nodes']);
   const isAuthDisabled = value['authentication'] === false;
-  const listed = listOf(value['identities'] ?? (isAuthDisabled ? [] : undefined));
+  const listed = asList(value['identities'] ?? (isAuthDisabled ? [] : undefined));
   const identities = isAuthDisabled && listed !== undefined ? withAnonymousCaller(listed) : listed;
-  const routes = listOf(value['routes']);
+  const routes = asList(value['routes']);
   const expandedIdentities = identities === undefined ? undefined : expandIdentities(identities);
   return {
     name: DEFAULT_NAME,
@@ -115,34 +121,35 @@ export function expandShortForms(written: unknown): unknown {
   };
 }
 
-interface Shape {
+/** The keywords of a JSON Schema that `withShortForms` changes. */
+interface JsonSchema {
   readonly properties?: Readonly<Record<string, unknown>>;
   readonly required?: readonly string[];
   readonly items?: unknown;
 }
 
-const withOptionalKeys = (schema: Shape, keys: readonly string[]): Shape => ({
+const withOptionalKeys = (schema: JsonSchema, keys: readonly string[]): JsonSchema => ({
   ...schema,
   ...(schema.required === undefined ? {} : { required: schema.required.filter((key) => !keys.includes(key)) }),
 });
 
 /** Extends the JSON Schema of the long form so that editors accept the short forms too. */
 export function withShortForms(schema: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-  const { properties = {}, required = [] }: Shape = schema;
-  const widenItems = (name: string, widen: (long: Shape) => unknown): Readonly<Record<string, unknown>> => {
+  const { properties = {}, required = [] }: JsonSchema = schema;
+  const widenItems = (name: string, widen: (long: JsonSchema) => unknown): Readonly<Record<string, unknown>> => {
     const property = properties[name];
     const items = isObject(property) ? property['items'] : undefined;
     return isObject(property) && isObject(items) ? { [name]: { ...property, items: widen(items) } } : {};
   };
-  const orText = (long: Shape, description: string): unknown => ({ anyOf: [{ type: 'string', description }, long] });
+  const orPlainString = (long: JsonSchema, description: string): unknown => ({ anyOf: [{ type: 'string', description }, long] });
   return {
     ...schema,
     properties: {
       ...properties,
-      ...widenItems('nodes', (long) => orText(long, 'An address. The node is named node-1, node-2 ... by its position.')),
+      ...widenItems('nodes', (long) => orPlainString(long, 'An address. The node is named node-1, node-2 ... by its position.')),
       ...widenItems('identities', (long) => withOptionalKeys(long, ['id', 'kind'])),
       ...widenItems('routes', (long) =>
-        orText(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),
+        orPlainString(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),
       ),
     },
     required: required.filter((key) => key !== 'name'),

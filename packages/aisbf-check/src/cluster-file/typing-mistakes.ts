@@ -7,13 +7,18 @@
 const OTHER_SPACE = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const SPACES = new RegExp(`[ ${OTHER_SPACE}]+`, 'g');
 
-/** Replaces special spaces at the start and end of a line, and beside YAML punctuation. Inside a text they may be intended. */
+/** A `replace` callback that turns special spaces into plain ones at the ends of a line and beside YAML punctuation. Others may be intended. */
 function plainIfStructural(spaces: string, offset: number, text: string): string {
-  const [before = '\n', after = '\n'] = [text[offset - 1], text[offset + spaces.length]];
-  return '\r\n:,{[-'.includes(before) || '\r\n}]#'.includes(after) ? ' '.repeat(spaces.length) : spaces;
+  const before = text[offset - 1] ?? '\n';
+  const after = text[offset + spaces.length] ?? '\n';
+  const isStructural = '\r\n:,{[-'.includes(before) || '\r\n}]#'.includes(after);
+  return isStructural ? ' '.repeat(spaces.length) : spaces;
 }
 
-/** Zero-width spaces, soft hyphens and direction marks. Joiners belong to some scripts and to emoji, but never beside ASCII. */
+/**
+ * Matches zero-width spaces, soft hyphens and direction marks. The joiners U+200C and U+200D match only beside ASCII, because some
+ * scripts and emoji need them.
+ */
 const INVISIBLE =
   /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]|(?<=^|[ -~])(\u200c|\u200d)|(\u200c|\u200d)(?=$|[ -~])/gm;
 
@@ -30,16 +35,19 @@ export const asPlainYaml = (text: string): string =>
     .replace(FENCED, '$1$2')
     .replace(EMPTY_LAST_DOCUMENT, '\n');
 
-const QUOTES = '\\u2018-\\u201f\\u00ab\\u00bb\\u2039\\u203a';
-const QUOTED = new RegExp(`^[${QUOTES}][^${QUOTES}]*[${QUOTES}"']$|^[“„][^${QUOTES}]*$|^[^${QUOTES}]*”$`);
-const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${QUOTES}](.*)[${QUOTES}])$`, 's');
+const TYPOGRAPHIC_QUOTES = '\\u2018-\\u201f\\u00ab\\u00bb\\u2039\\u203a';
+const IN_TYPOGRAPHIC_QUOTES = new RegExp(
+  `^[${TYPOGRAPHIC_QUOTES}][^${TYPOGRAPHIC_QUOTES}]*[${TYPOGRAPHIC_QUOTES}"']$|^[“„][^${TYPOGRAPHIC_QUOTES}]*$|^[^${TYPOGRAPHIC_QUOTES}]*”$`,
+);
+const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${TYPOGRAPHIC_QUOTES}](.*)[${TYPOGRAPHIC_QUOTES}])$`, 's');
 
 /** Removes one pair of straight or typographic quotes around a text. */
 export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$1$2$3');
 
 /** Whether typographic quotes enclose a text that contains no others. YAML would treat them as part of the value. */
-export const isInTypedQuotes = (text: string): boolean => QUOTED.test(text);
+export const isInTypedQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
 
+// Error messages. "Typed" in a name is short for typographic.
 export const TYPED_QUOTES = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
 
 export const UNQUOTED_VARIABLE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';
@@ -53,24 +61,29 @@ interface TypingMistake {
   readonly message: string;
 }
 
-const TYPED_VALUE = new RegExp(`(?:[:,{[-]\\s+|[{[])[${QUOTES}]`);
+/** Matches a typographic quote at the start of a value. */
+const TYPOGRAPHIC_VALUE_START = new RegExp(`(?:[:,{[-]\\s+|[{[])[${TYPOGRAPHIC_QUOTES}]`);
 /** Matches `key:value` without a space. It does not match a list item, where `rotation:chat` is a valid text. */
 const MISSING_SPACE = /^\s*[A-Za-z]\w*:(?=[^\s/])/;
 const IN_STRAIGHT_QUOTES = /"[^"]*"?|'[^']*'?/g;
 const VARIABLE = /\{\{ *\w+ *\}\}/;
 const FENCE = /^\s*```/;
+const TYPOGRAPHIC_LIST_MARKER = /^\s*[\u2010-\u2015\u2022\u2212]\s/;
+/** Matches a key that is followed by `=` or by a full-width colon. */
+const WRONG_SEPARATOR = /^\s*\w+\s*[=\uff1a]/;
 
 /** Finds a common typing mistake that makes a line invalid YAML. */
 export function findTypingMistake(line: string): TypingMistake | undefined {
   if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
   if (/^ *\t/.test(line)) return { column: 1, message: TAB };
-  if (/^\s*[\u2010-\u2015\u2022\u2212]\s/.test(line)) return { column: line.search(/\S/) + 1, message: TYPED_DASH };
-  if (/^\s*\w+\s*[=\uff1a]/.test(line))
+  if (TYPOGRAPHIC_LIST_MARKER.test(line)) return { column: line.search(/\S/) + 1, message: TYPED_DASH };
+  if (WRONG_SEPARATOR.test(line))
     return { column: line.search(/[=\uff1a]/) + 1, message: 'write key: value, with a plain colon and a space' };
-  const typed = TYPED_VALUE.exec(line);
-  if (typed !== null) return { column: typed.index + typed[0].length, message: TYPED_QUOTES };
-  const variable = line.replace(IN_STRAIGHT_QUOTES, (quoted) => ' '.repeat(quoted.length)).search(VARIABLE);
-  if (variable >= 0) return { column: variable + 1, message: UNQUOTED_VARIABLE };
+  const quoteMatch = TYPOGRAPHIC_VALUE_START.exec(line);
+  if (quoteMatch !== null) return { column: quoteMatch.index + quoteMatch[0].length, message: TYPED_QUOTES };
+  const withQuotedTextBlanked = line.replace(IN_STRAIGHT_QUOTES, (quoted) => ' '.repeat(quoted.length));
+  const variableIndex = withQuotedTextBlanked.search(VARIABLE);
+  if (variableIndex >= 0) return { column: variableIndex + 1, message: UNQUOTED_VARIABLE };
   const missingSpace = MISSING_SPACE.exec(line);
   return missingSpace === null ? undefined : { column: missingSpace[0].length, message: 'a space is missing after this colon' };
 }

@@ -16,6 +16,7 @@ import {
 } from './value-sources.js';
 
 // These schemas validate the single values of a cluster file, and of other files that use the same kinds of value.
+
 export const id = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
 export const text = z.string().min(1, 'must not be empty');
 
@@ -35,12 +36,13 @@ export const regularExpression = z.string().refine(
   'invalid regular expression',
 );
 
+/** A JMESPath expression that selects a part of a JSON body. */
 export const projection = z.string().refine(
   canCompile((value) => compile(value)),
   'invalid JMESPath expression',
 );
 
-/** This is a refinement because a pattern in the JSON Schema would lose its flag, and editors would reject an upper-case SELECT. */
+/** One SQL SELECT statement. It uses `refine`, because `regex` would reach the JSON Schema without its `i` flag and reject upper case. */
 export const query = z.string().refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
 
 export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not a valid header name');
@@ -84,10 +86,11 @@ export function externalValueSchemas(sources: ValueSources) {
       .transform((value, context): Secret => emptySecretIfUnset(value, sources) ?? valueOrIssues(resolveToken(value, sources), context)),
     password: secret('password'),
     httpUrl: z.string().transform((value, context) => valueOrIssues(resolveHttpUrl(value, sources), context)),
-    /** Like `tokenIfSet`, for a URL. If variables are not set, the result is their `${NAME}` references. */
+    /** Like `tokenIfSet`, for a URL. If it uses unset variables, the result is their `${NAME}` references in place of a URL. */
     httpUrlIfSet: z
       .string()
       .transform((value, context) => unsetReferences(value, sources).join('') || valueOrIssues(resolveHttpUrl(value, sources), context)),
+    /** The URL of MySQL or Redis. `key` is its path in the cluster file, such as `redis.url`. */
     storeUrl: (protocols: readonly string[], key: string) =>
       z.string().transform((value, context): Secret => valueOrIssues(resolveStoreUrl(value, protocols, key, sources), context)),
     proxy: z

@@ -13,12 +13,16 @@ export interface ValueSources {
   readonly readFile: (path: string) => string;
 }
 
+/** A value, or the messages that explain why it could not be resolved. */
 export type Resolved<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly string[] };
 
 const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
 const SINGLE_REFERENCE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
 
-/** The patterns that take an address apart are slow on very long texts. */
+/** Matches `//USER:PASSWORD@` in a URL, unless the password uses a `${NAME}` variable. */
+const LITERAL_PASSWORD = /\/\/[^/@]*:(?![^@]*\$\{)[^/@]+@/;
+
+/** Addresses are limited in length, because the regular expressions that parse them are slow on very long texts. */
 export const MAX_ADDRESS_LENGTH = 4_000;
 export const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
 
@@ -33,7 +37,9 @@ export function expand(text: string, sources: ValueSources): Resolved<string> {
   const value = text.replaceAll(REFERENCE, (_, name: string, offset: number) => {
     const found = sources.env[name];
     if (found === undefined || found === '') problems.push(describeMissingVariable(name, found));
-    return offset < credentialsEnd ? encodeURIComponent(barePassword(found ?? '')) : bareValue(found ?? '');
+    const isInCredentials = offset < credentialsEnd;
+    // `barePassword` and `bareValue` remove stray characters around a pasted value, such as a final line break.
+    return isInCredentials ? encodeURIComponent(barePassword(found ?? '')) : bareValue(found ?? '');
   });
   if (/\$\{/.test(text.replaceAll(REFERENCE, ''))) problems.push(`a \${ is not followed by a variable name and }`);
   return problems.length > 0 ? { ok: false, problems: [...new Set(problems)] } : { ok: true, value };
@@ -43,8 +49,8 @@ const describeMissingVariable = (name: string, found: string | undefined): strin
   `the environment variable ${name} is ${found === undefined ? 'not set' : 'empty'}`;
 
 /**
- * Reads a token from a variable (`${NAME}`) or from the first line of a file. The secret is named after the variable or the absolute path.
- * Only a path contains a slash, so the name shows which source it is.
+ * Reads a token or password from a variable (`${NAME}`) or from the first line of a file. The secret's name, which output shows in its
+ * place, is the name of the variable or the absolute path of the file.
  */
 export function resolveToken(
   written: string | { readonly file: string },
@@ -57,6 +63,7 @@ export function resolveToken(
     try {
       text = sources.readFile(path);
     } catch (cause) {
+      // A control character shows that YAML has read a part of a Windows path, such as `\t`, as an escape.
       if (/\p{Cc}/u.test(written.file))
         return { ok: false, problems: ['a backslash in double quotes begins an escape: put the path in single quotes'] };
       return { ok: false, problems: [`cannot read ${written.file}: ${whyUnreadable(cause)}`] };
@@ -102,10 +109,13 @@ function toSecret(text: string, origin: string, name: string, kind: 'token' | 'p
   return problem === undefined ? { ok: true, value: new Secret(name, value) } : { ok: false, problems: [`${origin} ${problem}`] };
 }
 
-/** Resolves the URL of MySQL or Redis. Either the whole URL or its password must be a `${NAME}`, if it has a password. */
+/**
+ * Resolves the URL of a store (MySQL or Redis). A password must come from a `${NAME}`, alone or as part of the whole URL.
+ * @param key the key in the cluster file, such as `redis.url`; it names the secret if the URL uses no variable
+ */
 export function resolveStoreUrl(written: string, protocols: readonly string[], key: string, sources: ValueSources): Resolved<Secret> {
   if (written.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
-  if (/\/\/[^/@]*:(?![^@]*\$\{)[^/@]+@/.test(written)) {
+  if (LITERAL_PASSWORD.test(written)) {
     return { ok: false, problems: [`never put a password in an address; write \${NAME} in its place`] };
   }
   const expanded = expand(written, sources);
@@ -115,11 +125,11 @@ export function resolveStoreUrl(written: string, protocols: readonly string[], k
     return { ok: false, problems: [addressProblem(expanded.value, protocols, 'HOST:PORT/...')] };
   }
   const names = [...written.matchAll(REFERENCE)].map((match) => match[1] ?? '');
-  const singleVariable = SINGLE_REFERENCE.exec(written)?.[1];
-  return { ok: true, value: new Secret(singleVariable ?? (names.length > 0 ? names.join('+') : key), expanded.value) };
+  const secretName = names.length > 0 ? names.join('+') : key;
+  return { ok: true, value: new Secret(secretName, expanded.value) };
 }
 
-/** Whether the variable behind a store's URL holds only a part of that URL. */
+/** Whether a store's URL is composed of text and a variable, as in `redis://:${PASSWORD}@host`, and not taken whole from the variable. */
 export function isComposed(url: Secret, { env }: ValueSources): boolean {
   const value = env[url.name];
   return value !== undefined && bareValue(value) !== url.reveal();
@@ -140,4 +150,5 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
   return { ok: true, value: url.href.replace(/\/+$/, '') };
 }
 
+/** Resolves a path against the folder of the cluster file. */
 export const absolute = (path: string, sources: ValueSources): string => (isAbsolute(path) ? path : resolve(sources.folder, path));

@@ -19,15 +19,17 @@ export const NO_PROXY_AT_ALL = 'none';
 export function withProxy(cluster: Cluster, option: string | undefined, env: Readonly<Record<string, string | undefined>>): Cluster {
   if (option === undefined) return cluster;
   if (option === NO_PROXY_AT_ALL) {
-    const { proxy: _, ...rest } = cluster;
-    return rest;
+    const { proxy: _, ...withoutProxy } = cluster;
+    return withoutProxy;
   }
   return { ...cluster, proxy: saidProxy(option, env) };
 }
 
-/** Parses a value of `--proxy` other than `none`. @throws {ProxyOptionError} */
+/** Returns the proxy that the user gave ("said") with `--proxy`. The value must not be `none`. @throws {ProxyOptionError} */
 export function saidProxy(option: string, env: Readonly<Record<string, string | undefined>>): ProxySetting {
-  const resolved = resolveProxy(option, 'option', { env, folder: '.', readFile: () => '' });
+  // A proxy setting can refer to variables but not to files, so `folder` and `readFile` are never used.
+  const sources = { env, folder: '.', readFile: () => '' };
+  const resolved = resolveProxy(option, 'option', sources);
   if (resolved.ok) return resolved.value;
   throw new ProxyOptionError(
     `Failed to read --proxy: ${resolved.problems.join('; ')}. Please give env, none or http://HOST:PORT, a password as \${NAME}.`,

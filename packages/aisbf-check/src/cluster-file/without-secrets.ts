@@ -4,23 +4,36 @@ import { ClusterFileError, parseCluster } from './load.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
 import { readYaml } from './yaml-source.js';
 
+// Loads a cluster file where its secrets are not available, by giving every `${NAME}` variable and token file a placeholder value.
+// Specs are the user-defined tests that the file names under the key `specs`.
+
 const STORE_SCHEMES: Readonly<Record<string, string>> = { mysql: 'mysql', redis: 'redis' };
 const ADDRESS_KEYS = new Set(['nodes', 'url', 'writeUrl', 'nodesAccount', 'proxy']);
 const PLACEHOLDER = 'placeholder';
 
-/** Returns a placeholder that is valid at the position of a variable: a whole URL, its scheme, its port, or any other text. */
+const PLACEHOLDER_PORT = '1';
+
+/**
+ * Returns a placeholder that is valid at the position of a variable: a whole URL, its scheme, its port, or any other text.
+ * @param keys the keys that lead to the value, such as `['redis', 'url']`
+ * @param before the text of the value before the variable
+ * @param after the text of the value after the variable
+ */
 function placeholderAt(keys: readonly string[], before: string, after: string): string {
-  if (!ADDRESS_KEYS.has(keys.at(-1) ?? '')) return PLACEHOLDER;
-  const scheme = STORE_SCHEMES[keys[0] ?? ''] ?? 'http';
+  const isAddress = ADDRESS_KEYS.has(keys.at(-1) ?? '');
+  if (!isAddress) return PLACEHOLDER;
+  const [topLevelKey = ''] = keys;
+  const scheme = STORE_SCHEMES[topLevelKey] ?? 'http';
   if (before === '') return after.startsWith('://') ? scheme : `${scheme}://${PLACEHOLDER}.invalid`;
-  return before.endsWith(':') ? '1' : PLACEHOLDER;
+  return before.endsWith(':') ? PLACEHOLDER_PORT : PLACEHOLDER;
 }
 
+/** Returns the name and the placeholder of each variable in a YAML value, at any depth. */
 function placeholdersIn(value: unknown, keys: readonly string[] = []): readonly (readonly [name: string, value: string])[] {
   if (Array.isArray(value)) return value.flatMap((item) => placeholdersIn(item, keys));
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([key, item]) => placeholdersIn(item, [...keys, key]));
-  // The variables of `notify` may be unset, and specs have none.
+  // The variables under `notify` may stay unset, and specs use no environment variables.
   if (typeof value !== 'string' || keys[0] === 'notify' || keys[0] === 'specs') return [];
   return [...value.matchAll(/\$\{(\w+)\}/g)].map(({ 0: reference, 1: name = '', index }) => [
     name,
@@ -37,7 +50,7 @@ const readText = (path: string): Promise<string> =>
   });
 
 /**
- * Loads what the `specs` key of any YAML file names, for a cluster that is already loaded. Paths start from that file's folder.
+ * Loads the specs that the key `specs` of a YAML file names, for a cluster that is already loaded. Paths start from that file's folder.
  * @throws {ClusterFileError} with the mistakes of all spec files
  */
 export async function loadSpecsNamedIn(path: string, cluster: Cluster): Promise<readonly Spec[]> {

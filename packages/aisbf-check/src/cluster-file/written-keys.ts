@@ -6,7 +6,8 @@ const anyObject = z.record(z.string(), z.unknown()).catch({});
 const writtenFile = z.object({ limits: anyObject, routes: z.array(anyObject).catch([]) });
 
 /**
- * Notes in the cluster which time-outs and route identities the user set explicitly. Otherwise they could not be distinguished from defaults.
+ * Returns the cluster with `declaredTimeouts` and `listsIdentities` filled in. These fields record which time-outs, and which routes'
+ * lists of callers (`identities`), the user wrote in the file. After validation those values look the same as defaults.
  * @param written the parsed YAML, before validation and defaults
  */
 export function withWrittenKeys(cluster: Cluster, written: unknown): Cluster {
@@ -14,8 +15,9 @@ export function withWrittenKeys(cluster: Cluster, written: unknown): Cluster {
   return {
     ...cluster,
     limits: { ...cluster.limits, declaredTimeouts: TIMEOUT_KEYS.filter((key) => key in limits) },
-    routes: cluster.routes.map((route, index) =>
-      routes[index]?.['identities'] === undefined ? route : { ...route, listsIdentities: true },
-    ),
+    routes: cluster.routes.map((route, index) => {
+      const listsIdentities = routes[index]?.['identities'] !== undefined;
+      return listsIdentities ? { ...route, listsIdentities } : route;
+    }),
   };
 }

@@ -1,25 +1,28 @@
 import { CST, Lexer, LineCounter, Parser } from 'yaml';
 import type { Problem } from './problem.js';
 
-/** The YAML library needs about 1 kB for each token. A node with an id, an address and a host takes 13 tokens. */
+// Limits the size of YAML files, so that a huge or deeply nested file gets an error message and does not exhaust memory or time.
+
+/** The YAML library needs about 1 kB of memory for each token. For scale, a cluster node with an id, an address and a host takes 13. */
 const MAX_TOKENS = 200_000;
 const MAX_LIST_ITEMS = 10_000;
-/** The library compares every key of a map with every other, and searches all anchors for each alias. */
+/** The library takes quadratic time for these two: it compares every key of a map with every other, and searches all anchors for each alias. */
 const MAX_MAP_KEYS = 2_000;
 const MAX_ALIASES = 5_000;
 /** The library and the schema both recurse once per level. */
 const MAX_DEPTH = 100;
 const MAX_VALUES = 200_000;
 
-/** White space counts only by its line breaks, and the marks that the lexer inserts do not count. */
+/** These are not counted as tokens: white space, and the markers `scalar` and `doc-mode`, which the lexer inserts and the text lacks. */
 const UNCOUNTED: readonly (CST.TokenType | null)[] = ['space', 'newline', 'scalar', 'doc-mode'];
 
-/** The library splits a value at its line breaks and escapes, so each of them costs as much as a token. */
+/** Counts a piece of the lexer's output. Each line break or backslash in it adds one token, because the library splits the text there. */
 function tokensIn(lexeme: string): number {
   const breaks = lexeme.split(/[\n\\]/, MAX_TOKENS + 1).length - 1;
   return UNCOUNTED.includes(CST.tokenType(lexeme)) ? breaks : breaks + 1;
 }
 
+/** Returns the message for the first limit that the text parsed so far exceeds, or undefined. */
 function limitExceeded({ stack }: Parser, tokens: number, aliases: number): string | undefined {
   if (tokens > MAX_TOKENS) return `the file exceeds the limit of ${MAX_TOKENS} YAML tokens (keys, values, punctuation, line breaks)`;
   if (aliases > MAX_ALIASES) return `the file exceeds the limit of ${MAX_ALIASES} aliases`;
@@ -53,15 +56,19 @@ export function yamlLimitProblem(text: string): Problem | undefined {
   return undefined;
 }
 
-/** @param size the number of values of a file, with its aliases written out */
+/** Returns a problem if a file has too many values. `size` is their number after each alias is replaced with what it refers to. */
 export function expandedSizeProblem(size: number): Problem | undefined {
   if (size <= MAX_VALUES) return undefined;
   return { line: 1, column: 1, path: '', message: `the file exceeds the limit of ${MAX_VALUES} values, with aliases written out` };
 }
 
-/** A short file may stand for very many values: an alias repeats its anchor, and a route without identities names all of them. */
+/**
+ * Returns a problem if a parsed cluster file has too many values. Even a short file can: an alias repeats its anchor, and a route that
+ * lists no callers (identities) has been given all of them.
+ */
 export function valueLimitProblem(parsed: unknown): Problem | undefined {
   const values = [parsed];
+  // The loop also visits the values that it appends, so it walks the whole tree.
   for (const value of values) {
     if (typeof value === 'object' && value !== null) values.push(...Object.values(value));
     if (values.length <= MAX_VALUES) continue;

@@ -7,6 +7,8 @@ import { type Path, YamlTree } from './yaml-tree.js';
 
 export type { Path };
 
+// Parses YAML that a user wrote, and explains its mistakes with line and column. `TYPED_` in imported names means typographic.
+
 export interface SourcePosition {
   readonly line: number;
   readonly column: number;
@@ -42,7 +44,7 @@ const MESSAGES: Readonly<Record<string, string>> = {
   UNEXPECTED_TOKEN: `unexpected character (within { } and [ ], \${NAME} must be in quotes)`,
 };
 
-/** Some error codes cover several mistakes, which only the library's message distinguishes. The result quotes at most a bracket. */
+/** Returns a more exact message where one error code covers several mistakes. Of the user's text, it quotes at most a bracket. */
 function specificMessage({ code, message }: YAMLParseError): string | undefined {
   if (code === 'MISSING_CHAR' && message.startsWith('Implicit map keys')) return MESSAGES['MULTILINE_IMPLICIT_KEY'];
   if (code === 'MISSING_CHAR' && message.startsWith('Comments')) return 'a space is missing before this comment';
@@ -65,7 +67,7 @@ const OTHER_ENCODING =
   'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
 const MIXED_ENCODINGS = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
 
-/** Finds values that are valid YAML, but not what the author meant. A `reason` is prose, so it may contain typographic characters. */
+/** Finds values that are valid YAML, but not what the author meant. The value of a key `reason` is prose, so typographic marks are fine there. */
 function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];
   const report = (offset: number, message: string): void => void problems.push({ ...positionAt(offset), path: '', message });
@@ -87,6 +89,7 @@ function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (o
   return problems;
 }
 
+/** Returns the result for a text that exceeds a size limit. Every position in it is that of the problem. */
 const unparsedSource = (problem: Problem): YamlSource => ({
   value: undefined,
   broken: true,
@@ -112,33 +115,38 @@ export function readYaml(written: string): YamlSource {
   const tooManyValues = expandedSizeProblem(tree.expandedSize());
   if (tooManyValues !== undefined) return unparsedSource(tooManyValues);
 
-  const seenLines = new Set<number>();
+  // Only the first error of each line is reported.
+  const errorLines = new Set<number>();
   const problems: Problem[] = [];
   for (const error of document.errors) {
     const position = positionAt(error.pos[0]);
-    if (seenLines.has(position.line)) continue;
-    seenLines.add(position.line);
-    const key = error.code === 'DUPLICATE_KEY' ? (/^["']?([\w.-]+)/.exec(text.slice(error.pos[0]))?.[1] ?? '') : '';
+    if (errorLines.has(position.line)) continue;
+    errorLines.add(position.line);
+    const key = error.code === 'DUPLICATE_KEY' ? keyAtStartOf(text.slice(error.pos[0])) : '';
     problems.push({
       ...position,
       path: key,
       message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
     });
   }
-  const hasZeros = text.includes('\0');
-  const broken = hasZeros || document.errors.some((error) => error.code !== 'DUPLICATE_KEY');
-  const mistakes = hasZeros
-    ? [{ ...positionAt(text.indexOf('\0')), path: '', message: MIXED_ENCODINGS }]
-    : broken
-      ? typingMistakesIn(text, [...seenLines])
-      : misreadValuesIn(document, text, positionAt);
-  if (broken && mistakes.length > 0) problems.length = 0;
+  const hasZeroBytes = text.includes('\0');
+  const hasSyntaxError = hasZeroBytes || document.errors.some((error) => error.code !== 'DUPLICATE_KEY');
+  const findMistakes = (): readonly Problem[] => {
+    if (hasZeroBytes) return [{ ...positionAt(text.indexOf('\0')), path: '', message: MIXED_ENCODINGS }];
+    return hasSyntaxError ? typingMistakesIn(text, [...errorLines]) : misreadValuesIn(document, text, positionAt);
+  };
+  const mistakes = findMistakes();
+  // The library's syntax errors are mostly consequences of these mistakes, so they are dropped.
+  if (hasSyntaxError && mistakes.length > 0) problems.length = 0;
   problems.push(...mistakes);
-  for (const { range } of broken ? [] : tree.aliasesWithoutAnchor)
-    problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
-  const isConvertible = !broken && tree.aliasesWithoutAnchor.length === 0 && !mistakes.some(({ message }) => message === UNQUOTED_VARIABLE);
-  // The size is checked above. The library's own limit would refuse an anchor that is used 100 times.
-  const converted = isConvertible ? convert(() => document.toJS({ maxAliasCount: -1 })) : undefined;
+  if (!hasSyntaxError) {
+    for (const { range } of tree.aliasesWithoutAnchor) problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
+  }
+
+  const hasUnquotedVariable = mistakes.some(({ message }) => message === UNQUOTED_VARIABLE);
+  const isConvertible = !hasSyntaxError && tree.aliasesWithoutAnchor.length === 0 && !hasUnquotedVariable;
+  // -1 turns off the library's alias limit, which would refuse an anchor that is used 100 times. The size is already checked above.
+  const converted = isConvertible ? tryConvert(() => document.toJS({ maxAliasCount: -1 })) : undefined;
   if (converted?.ok === false) problems.push({ line: 1, column: 1, path: '', message: 'a merge key (<<) takes only maps' });
   return {
     value: converted?.ok ? converted.value : undefined,
@@ -150,8 +158,10 @@ export function readYaml(written: string): YamlSource {
   };
 }
 
+const keyAtStartOf = (text: string): string => /^["']?([\w.-]+)/.exec(text)?.[1] ?? '';
+
 /** The library throws if `<<` merges something that is not a map. Its message quotes the text, so it is discarded. */
-function convert(read: () => unknown): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
+function tryConvert(read: () => unknown): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
   try {
     return { ok: true, value: read() };
   } catch {

@@ -13,9 +13,13 @@ import {
   visit,
 } from 'yaml';
 
+/** The keys and list indexes that lead to a value, such as `['nodes', 1, 'url']`. */
 export type Path = readonly (string | number)[];
 
-/** Finds values in a parsed document. The library searches the whole document for each alias, so this class resolves them once. */
+/**
+ * Finds positions and sizes in a parsed YAML document. It resolves all aliases (`*name`) once, because the library would search the
+ * whole document for each of them.
+ */
 export class YamlTree {
   private readonly targets = new Map<Alias, Node | undefined>();
   private readonly sizes = new Map<Node, number>();
@@ -31,23 +35,24 @@ export class YamlTree {
   }
 
   get aliasesWithoutAnchor(): readonly Alias[] {
-    return [...this.targets].flatMap(([alias, target]) => (target === undefined ? [alias] : []));
+    return [...this.targets].filter(([, target]) => target === undefined).map(([alias]) => alias);
   }
 
   /** Counts the values of a node with all aliases expanded. The count is infinite for a node that contains itself. */
-  expandedSize(written: unknown = this.document.contents): number {
-    const node = this.resolve(written);
+  expandedSize(nodeOrAlias: unknown = this.document.contents): number {
+    const node = this.resolve(nodeOrAlias);
     if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);
     if (!isCollection(node)) return 1;
     const known = this.sizes.get(node);
     if (known !== undefined) return known;
+    // If the node contains itself, the recursion finds this value and stops.
     this.sizes.set(node, Infinity);
     const size = node.items.reduce<number>((sum, item) => sum + this.expandedSize(item), 1);
     this.sizes.set(node, size);
     return size;
   }
 
-  /** The offsets in the text of the key and the value at a path. If the path ends early, they are those of its deepest part. */
+  /** Returns the text offsets of the key and the value at a path. If the path does not exist, returns those of its closest existing parent. */
   offsetsAt(path: Path): { readonly key: number; readonly value: number } {
     let node: unknown = this.document.contents;
     let offsets = { key: 0, value: startOf(node) ?? 0 };
@@ -66,7 +71,7 @@ export class YamlTree {
     return isAlias(node) ? this.targets.get(node) : node;
   }
 
-  /** A key of the map itself wins over one that `<<` merges into it. */
+  /** Finds the entry with this key in a map, or else in the maps that the merge key `<<` includes. */
   private pairIn(map: unknown, key: string): Pair | undefined {
     if (!isMap(map)) return undefined;
     const direct = map.items.findLast((pair) => isScalar(pair.key) && String(pair.key.value) === key);

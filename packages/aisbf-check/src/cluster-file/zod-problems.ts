@@ -10,7 +10,10 @@ export interface ValidationError {
   readonly message: string;
 }
 
-/** Translates Zod's issues into messages for the author of the file. They never quote a value, because it may be a secret. */
+/**
+ * Translates Zod's issues into messages for the author of a YAML file. The messages never quote a value, because it may be a secret.
+ * @param isWholeFile whether `value` is the whole file, so that a message about the top level may begin with "the file"
+ */
 export function toValidationErrors(
   issues: readonly z.core.$ZodIssue[],
   schema: z.ZodType,
@@ -34,15 +37,12 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
     case 'invalid_type': {
       const found = valueAt(value, path);
       if (found === undefined) return [{ path, at: 'value', message: `is missing: add ${describeType(issue.expected)}` }];
-      const lacksSpace = issue.expected === 'object' && typeof found === 'string' && /^\w+:[^\s/]/.test(found);
+      const looksLikeKeyAndValue = typeof found === 'string' && /^\w+:[^\s/]/.test(found);
+      const lacksSpace = issue.expected === 'object' && looksLikeKeyAndValue;
       const hint = lacksSpace ? ': a space is missing after the colon' : quotingHint(issue.expected, found);
-      return [
-        {
-          path,
-          at: 'value',
-          message: `${isWholeFile && path.length === 0 ? 'the file ' : ''}must be ${describeType(issue.expected)}, not ${describeType(kindOf(found))}${hint}`,
-        },
-      ];
+      const subject = isWholeFile && path.length === 0 ? 'the file ' : '';
+      const message = `${subject}must be ${describeType(issue.expected)}, not ${describeType(kindOf(found))}${hint}`;
+      return [{ path, at: 'value', message }];
     }
     case 'invalid_value': {
       const found = valueAt(value, path);
@@ -51,15 +51,11 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
       return [{ path, at: 'value', message: `must be one of ${issue.values.join(', ')}${guess}` }];
     }
     case 'invalid_union': {
-      const nearest = nearestBranch(issue.errors, valueAt(value, path));
+      const found = valueAt(value, path);
+      const nearest = nearestBranch(issue.errors, found);
       if (nearest === undefined) {
-        return [
-          {
-            path,
-            at: 'value',
-            message: valueAt(value, path) === undefined ? 'is missing' : `cannot be ${describeType(kindOf(valueAt(value, path)))}`,
-          },
-        ];
+        const message = found === undefined ? 'is missing' : `cannot be ${describeType(kindOf(found))}`;
+        return [{ path, at: 'value', message }];
       }
       return nearest.flatMap((inner) => translateIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile));
     }
@@ -80,7 +76,8 @@ function quotingHint(expected: string, found: unknown): string {
 /** Picks the branch of a union that matches the type of the value, so that an object gets its own errors and not "expected string". */
 function nearestBranch(errors: readonly (readonly z.core.$ZodIssue[])[], found: unknown): readonly z.core.$ZodIssue[] | undefined {
   if (found === undefined) return undefined;
-  return errors.find((branch) => !branch.some((issue) => issue.code === 'invalid_type' && issue.path.length === 0));
+  const isWrongType = (issue: z.core.$ZodIssue): boolean => issue.code === 'invalid_type' && issue.path.length === 0;
+  return errors.find((branch) => !branch.some(isWrongType));
 }
 
 function valueAt(value: unknown, path: Path): unknown {
@@ -125,7 +122,10 @@ const keysOf = (schema: z.core.$ZodType | undefined): readonly string[] => (sche
 
 const suggestKeys = (known: readonly string[]): string => (known.length === 0 ? '' : `; use one of ${known.join(', ')}`);
 
-const kindOf = (value: unknown): string => (value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);
+function kindOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   object: 'a map (key: value)',

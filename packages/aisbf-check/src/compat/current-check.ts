@@ -5,15 +5,19 @@ import type { ResultKind, TestResult } from '../model/test-result.js';
 import { type EarlierCheck, isLegacyCheck, type Seen } from './earlier-check.js';
 import { judgeLegacyCheck } from './judge-legacy-check.js';
 
-/** Wraps a legacy check so that `judge` supports both forms. With `seen` it calls the original function, and without it returns a generator. */
+// A check evaluates each test case in its method `judge`, which has two forms:
+// - Current: a generator (`Judging`) that yields the requests it needs and returns the result.
+// - Legacy (`EarlierCheck`): a plain function that gets all responses in a third argument (`Seen`).
+
+/** Wraps a legacy check so that `judge` can be called in both forms. The number of arguments selects the form. */
 function wrapLegacyCheck<C extends EarlierCheck>(check: C): C & Check {
   function judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult>;
-  function judge(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult;
-  function judge(testCase: TestCase, ctx: CheckContext, seen?: Seen): Judging<TestResult> | TestResult {
-    return seen === undefined ? judgeLegacyCheck(check, testCase, ctx) : check.judge(testCase, ctx, seen);
+  function judge(testCase: TestCase, ctx: CheckContext, responses: Seen): TestResult;
+  function judge(testCase: TestCase, ctx: CheckContext, responses?: Seen): Judging<TestResult> | TestResult {
+    return responses === undefined ? judgeLegacyCheck(check, testCase, ctx) : check.judge(testCase, ctx, responses);
   }
   const wrapped = { ...check, judge };
-  // The check's methods may be defined in a class.
+  // The spread does not copy the methods of a class instance, so the prototype is kept too.
   Object.setPrototypeOf(wrapped, Object.getPrototypeOf(check));
   return wrapped;
 }

@@ -1,4 +1,4 @@
-/** These are deprecated aliases. Earlier versions called a probe a question, and a response an answer. */
+/** Deprecated aliases that keep custom checks working. Earlier versions called a request a "question", and a response an "answer". */
 
 import { probedNodes } from '../checks/core/nodes.js';
 import { chatRequest } from '../checks/probes/chat.js';

@@ -4,6 +4,9 @@ import type { Factors, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
+// The types of the legacy form of a check. A probe is a request that a check sends, and `judge` evaluates one test case.
+// In the current form, `judge` is a generator (`*judge`) that yields its probes.
+
 /**
  * The responses received so far, by the key of their probe.
  * @deprecated Yield each probe in `*judge` to get its response: `const { http } = yield* answered(probe)`.
@@ -15,11 +18,12 @@ export interface Seen extends Pick<Responses, 'get' | 'all'> {
 
 /**
  * A check in the legacy form, which came before generator checks. It lists its probes in `asks`, and evaluates all responses at the end.
- * @deprecated Yield the probes in `*judge(cell, ctx)` instead.
+ * @deprecated Yield the probes in `*judge(testCase, ctx)` instead.
  */
 export interface EarlierCheck extends Omit<Check, 'judge' | 'kind' | 'isChatOfEach'> {
   /** Returns the probes to send. It is called again after each round of responses, until it returns no new probe. */
   asks(testCase: TestCase, ctx: CheckContext, seen: Seen): readonly ProbeRequest[];
+  /** Evaluates the test case after all responses have arrived. */
   judge(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult;
   /** Returns what the result depended on besides the test case's own fields, such as the provider. */
   factors?(testCase: TestCase, ctx: CheckContext, seen: Seen): Factors;

@@ -1,11 +1,16 @@
 import type { CheckContext } from '../checks/core/check.js';
 import { attempt, canResume, type Judging } from '../checks/core/judging.js';
 import type { Reading } from '../checks/scenarios/endpoint.js';
-import * as today from '../checks/scenarios/endpoint.js';
+import * as current from '../checks/scenarios/endpoint.js';
 import type { EndpointId } from '../contracts/contract.js';
 import type { Bearer, ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
+
+// Offers two helpers for custom checks, `readerOf` and `nodeEndpoint`, in both the current and the legacy form.
+// - A current check evaluates a test case in the generator `*judge`. Its helpers are generators too (`Judging`), which yield probes (requests).
+// - A legacy check passes the responses received so far (`seen`), and gets a `State` back.
+// A `Reading` is a value with its evidence, the keys of the probes that it came from. A `Bearer` says which token to send.
 
 /**
  * The state of a read in a legacy check. `known` has the value, and `pending` has the probes that must still be sent. `lost` means that the read
@@ -18,16 +23,22 @@ export type State<T> =
 
 /** Runs a generator as far as the responses in `seen` allow, and returns the state that it reached. */
 function stateOf<T>(work: Judging<Reading<T>>, seen: Seen): State<T> {
+  // `attempt` makes the generator return a result of the kind `ended` where it would end the test case early.
   const generator = attempt(work);
-  for (let step = generator.next(); ; step = generator.next(seen)) {
-    if (step.done === true)
-      return step.value.kind === 'value' ? { kind: 'known', ...step.value.value } : { kind: 'lost', verdict: step.value.verdict };
-    if (!canResume(seen, step.value)) return { kind: 'pending', ask: step.value };
+  let step = generator.next();
+  while (step.done !== true) {
+    const awaitedProbes = step.value;
+    if (!canResume(seen, awaitedProbes)) return { kind: 'pending', ask: awaitedProbes };
+    step = generator.next(seen);
   }
+  const outcome = step.value;
+  return outcome.kind === 'value' ? { kind: 'known', ...outcome.value } : { kind: 'lost', verdict: outcome.verdict };
 }
 
+/** Wraps the result of `readerOf` in a `Reading`, which is what `stateOf` takes. */
 function* readerAsReading(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<Bearer>> {
-  return { value: yield* today.readerOf(ctx, node, endpoint), evidence: [] };
+  const bearer = yield* current.readerOf(ctx, node, endpoint);
+  return { value: bearer, evidence: [] };
 }
 
 type CurrentArguments = readonly [node: string, endpoint: EndpointId];
@@ -38,18 +49,18 @@ export function readerOf(ctx: CheckContext, seen: Seen, node: string, endpoint: 
 /** Returns the credentials with which to read an endpoint of a node: none if it is public, and otherwise the first global identity that the node accepts. */
 export function readerOf(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Bearer>;
 export function readerOf(ctx: CheckContext, ...args: CurrentArguments | LegacyArguments): Judging<Bearer> | State<Bearer> {
-  if (args.length === 2) return today.readerOf(ctx, ...args);
+  if (args.length === 2) return current.readerOf(ctx, ...args);
   const [seen, node, endpoint] = args;
-  // The context is copied because test cases share cached work by context, and this generator may be abandoned halfway.
+  // Test cases with the same context object share cached work. This generator may be abandoned halfway, so it gets a copy.
   return stateOf(readerAsReading({ ...ctx }, node, endpoint), seen);
 }
 
 /** @deprecated Use `yield* nodeEndpoint(ctx, node, endpoint)` in `*judge`. */
 export function nodeEndpoint(ctx: CheckContext, seen: Seen, node: string, endpoint: EndpointId): State<unknown>;
-/** Reads one of the contract's endpoints from a node, and returns its content. */
+/** Reads one of AISBF's known endpoints, such as `health`, from a node, and returns its content. */
 export function nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>>;
 export function nodeEndpoint(ctx: CheckContext, ...args: CurrentArguments | LegacyArguments): Judging<Reading<unknown>> | State<unknown> {
-  if (args.length === 2) return today.nodeEndpoint(ctx, ...args);
+  if (args.length === 2) return current.nodeEndpoint(ctx, ...args);
   const [seen, node, endpoint] = args;
-  return stateOf(today.nodeEndpoint({ ...ctx }, node, endpoint), seen);
+  return stateOf(current.nodeEndpoint({ ...ctx }, node, endpoint), seen);
 }

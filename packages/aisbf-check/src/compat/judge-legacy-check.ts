@@ -6,18 +6,22 @@ import type { TestResult } from '../model/test-result.js';
 import { phaseOf } from '../probe/scheduler/phase.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
+// Runs a legacy check in the current runner. A legacy check lists its probes (requests) in `asks`, and evaluates the responses (`seen`)
+// in `judge`. The runner expects a generator (`Judging`) instead, which yields probes and is resumed with the responses.
+
 const NO_RESPONSES: Seen = { get: () => undefined, all: () => [], still: true };
 
-/** Adapts the responses for a legacy check. A probe that a stored record lacks was never sent, so the check gets undefined for it. */
-const seenIn = (responses: Responses): Seen => ({
+/** Adapts the responses for a legacy check. When a stored run is evaluated, a probe that its record `lacks` gets undefined, not a placeholder. */
+const toLegacyResponses = (responses: Responses): Seen => ({
   get: (key) => (responses.lacks?.(key) === true ? undefined : responses.get(key)),
   all: () => responses.all(),
   still: true,
 });
 
 /**
- * Sends the probes of the lowest phase, and waits for all their responses, because a legacy check expects a complete round before it is called again.
- * Without probes, it waits until all other test cases have finished sending.
+ * Sends one round of probes, and waits for all their responses, because a legacy check expects complete rounds. The runner sends probes
+ * in numbered phases, and a round holds only those of the earliest phase. Without probes, it waits until all other test cases have
+ * finished sending.
  */
 function* sendRound(probes: readonly ProbeRequest[]): Judging<Responses> {
   if (probes.length === 0) return yield* afterAll();
@@ -32,14 +36,14 @@ function* sendRound(probes: readonly ProbeRequest[]): Judging<Responses> {
 }
 
 /**
- * Whether a probe is a chat with unknown providers. The runner would withhold it, also for every other check that needs the same chat. So it is
- * deferred until the other checks are done, because one that knows the providers may send it.
+ * Whether a probe is a chat that does not say which providers it may reach. The runner refuses to send such a chat, and that refusal would
+ * also hit every other check that needs the same chat. So the probe waits until the other checks are done: one of them may know the providers.
  */
 const mustBeDeferred = ({ chat }: { readonly chat?: ChatHarm }): boolean => chat !== undefined && chat.providers === undefined;
 
 interface PendingProbes {
   readonly probes: readonly ProbeRequest[];
-  /** The error that `asks` threw. It may succeed later, when there are more responses. */
+  /** Set if `asks` threw. A later call, with more responses, may still succeed. */
   readonly failure?: { readonly error: unknown };
 }
 
@@ -58,7 +62,7 @@ function resultOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, se
     const factors = check.factors?.(testCase, ctx, seen);
     return factors === undefined ? result : { ...result, factors };
   } catch {
-    // Factors only group results in the diagnosis, so the result is valid without them.
+    // Factors, such as the provider used, only help the diagnosis to group results. The result is valid without them.
     return result;
   }
 }
@@ -74,15 +78,18 @@ export function* judgeLegacyCheck(check: EarlierCheck, testCase: TestCase, ctx: 
   for (;;) {
     const { probes, failure } = pendingProbesOf(check, testCase, ctx, seen);
     if (probes.length === 0 && finalResponses !== undefined) {
-      // A live run throws, so that the faulty check is reported. A stored record (which has `lacks`) is still evaluated from what was sent.
-      if (failure !== undefined && finalResponses.lacks === undefined) throw failure.error;
+      // A live run throws, so that the faulty check is reported. A stored run is still evaluated from what was sent.
+      const isLiveRun = finalResponses.lacks === undefined;
+      if (failure !== undefined && isLiveRun) throw failure.error;
       return resultOf(check, testCase, ctx, seen);
     }
     const immediate = probes.filter((probe) => probe.kind !== 'http' || !mustBeDeferred(probe));
-    const next = immediate.length > 0 || finalResponses === undefined ? immediate : probes;
-    const responses = yield* sendRound(next);
-    seen = seenIn(responses);
-    if (next.some(({ key }) => responses.lacks?.(key) === true)) return resultOf(check, testCase, ctx, seen);
-    finalResponses = next.length === 0 ? responses : undefined;
+    const isTimeForDeferred = immediate.length === 0 && finalResponses !== undefined;
+    const round = isTimeForDeferred ? probes : immediate;
+    const responses = yield* sendRound(round);
+    seen = toLegacyResponses(responses);
+    const isMissingFromRecord = round.some(({ key }) => responses.lacks?.(key) === true);
+    if (isMissingFromRecord) return resultOf(check, testCase, ctx, seen);
+    finalResponses = round.length === 0 ? responses : undefined;
   }
 }

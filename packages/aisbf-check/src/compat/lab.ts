@@ -5,11 +5,15 @@ import type { defineFault as defineLabFault, startLab as startLabItself } from '
 import { NotInstalled, resolveFrom } from '../cli/registry/not-installed.js';
 import { packageInfo } from '../model/package-info.js';
 
+// The lab, which starts local clusters with injected faults, has moved to the optional package `aisbf-check-lab`.
+// These deprecated exports keep old imports from `aisbf-check` working. They load that package only when they are called.
+
 interface LabPackage {
   readonly defineFault: typeof defineLabFault;
   readonly startLab: typeof startLabItself;
 }
 
+/** The definition of a fault, as `defineFault` takes it. */
 type FaultRecord<S> = Parameters<typeof defineLabFault<S>>[0];
 type Fault = ReturnType<LabPackage['defineFault']>;
 
@@ -17,9 +21,15 @@ type Fault = ReturnType<LabPackage['defineFault']>;
 export type Lab = Awaited<ReturnType<LabPackage['startLab']>>;
 /** @deprecated Import it from `aisbf-check-lab`. */
 export type LabOptions = NonNullable<Parameters<LabPackage['startLab']>[0]>;
-/** @deprecated Import it from `aisbf-check-lab`. */
+/**
+ * A finding that the diagnosis is expected to report for an injected fault.
+ * @deprecated Import it from `aisbf-check-lab`.
+ */
 export type Expected = Lab['internals']['expected'][number];
-/** @deprecated Import it from `aisbf-check-lab`. */
+/**
+ * The result of verifying that an injected fault has taken effect.
+ * @deprecated Import it from `aisbf-check-lab`.
+ */
 export type Proof = Awaited<ReturnType<Lab['internals']['startFaults'][number]['prove']>>;
 
 const LAB_PACKAGE = 'aisbf-check-lab';

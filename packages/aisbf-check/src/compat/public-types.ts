@@ -1,4 +1,9 @@
-/** These are the public versions of the types that users implement. They also accept everything that earlier releases accepted. */
+/**
+ * The public versions of the types that users implement. They also accept everything that earlier releases accepted.
+ *
+ * The method `judge` of a check evaluates one test case, and has two forms. The current form is a generator (`Judging`) that yields
+ * probes (requests). The deprecated form lists its probes in `asks`, gets the responses in `seen`, and returns the result directly.
+ */
 
 import type { CheckContext, Check as TodaysCheck } from '../checks/core/check.js';
 import type { Judging } from '../checks/core/judging.js';
@@ -9,8 +14,9 @@ import type { ResultKind, TestResult } from '../model/test-result.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
 /**
- * Resolves to `never` for a caller, for whom `Open` defaults to `never`. It resolves to `T` for an implementation, because TypeScript compares overloads
- * with their type parameters erased. So an implementation may return either form, and a caller gets exactly one.
+ * Adds `T` to a return type for those who implement the method, but not for those who call it.
+ * - In a call, `Open` has its default `never`, so this type is `never` and adds nothing.
+ * - When TypeScript checks an implementation against overloads, it replaces `Open` with `any`, so this type is `T`.
  */
 type IfImplemented<Open, T> = Open extends unknown ? T : never;
 
@@ -23,7 +29,7 @@ export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysChe
   asks?: EarlierCheck['asks'];
   /** @deprecated Return `factors` in the result. */
   factors?: NonNullable<EarlierCheck['factors']>;
-  /** @deprecated Only a check with `asks` takes `seen`. Use `*judge(cell, ctx)`. */
+  /** @deprecated Only a check with `asks` takes `seen`. Use `*judge(testCase, ctx)`. */
   judge<Open = never>(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult<K> | IfImplemented<Open, Judging<TestResult<K>>>;
   /** Evaluates a test case, yielding each probe that it needs: `const observation = yield* observe(probe)`. Equal probes of all test cases are sent once. */
   judge<Open = never>(testCase: TestCase, ctx: CheckContext, ...unused: Seen[]): Judging<TestResult<K>> | NoInfer<Open>;
@@ -31,7 +37,7 @@ export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysChe
 
 /** A finding that a diagnosis rule proposes, with the test cases that it explains. */
 export interface Claim extends TodaysClaim {
-  /** @deprecated Ignored: `outranks` in the definition of a finding decides. */
+  /** @deprecated Ignored. The field `outranks` in the definition of a finding now decides between competing findings. */
   readonly specificity?: number;
 }
 

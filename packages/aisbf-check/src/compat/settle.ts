@@ -5,17 +5,22 @@ import type { ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
 
-/** @deprecated `yield* answered(probe)` returns the response, or ends the test case if there is none. */
+/**
+ * Either the response to a probe (a request), or the result (`verdict`) with which the test case should end for lack of a response.
+ * @deprecated `yield* answered(probe)` returns the response, or ends the test case if there is none.
+ */
 export type Settled = ({ readonly kind: 'answered' } & Response) | { readonly kind: 'verdict'; readonly verdict: TestResult };
 
 /**
- * Returns the HTTP response to a probe. If there is none, it returns the result that the test case should have instead.
- * @deprecated Use `yield* answered(probe)` in `*judge`.
+ * A helper for legacy checks. Looks up the HTTP response to a probe among the responses received so far (`seen`).
+ * @deprecated Use `yield* answered(probe)` in the check's generator method `*judge`.
  */
 export function settle(seen: Seen, request: ProbeRequest): Settled {
   try {
-    return { kind: 'answered', ...responseOf(request, seen.get(request.key) ?? notSent(request)) };
+    const observation = seen.get(request.key) ?? notSent(request);
+    return { kind: 'answered', ...responseOf(request, observation) };
   } catch (error) {
+    // `responseOf` throws `Ended` if the observation holds no HTTP response.
     if (error instanceof Ended) return { kind: 'verdict', verdict: error.verdict };
     throw error;
   }

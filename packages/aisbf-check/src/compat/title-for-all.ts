@@ -1,53 +1,59 @@
 import { findDefinition } from '../diagnose/findings/catalogue.js';
 import { formsOf, PLACEHOLDER } from '../diagnose/findings/definition.js';
 
-/** What stands for names that differ from cluster to cluster: they are those of nodes. */
-const GENERAL: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };
+// Merges the titles that one finding (a diagnosed problem) has in several clusters. A title is made from a template in the finding's
+// definition, such as `{suspect} does not respond`, where the suspect is the component that the finding blames.
 
+/** The words for a placeholder whose value differs between the clusters. */
+const GENERIC_WORDS: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };
+
+/** The value of each placeholder, by its name. */
 type Values = Readonly<Record<string, string>>;
 
-/** The titles that a finding can have, with those of its variants. */
-function templatesOf(id: string): readonly string[] {
-  const entry = findDefinition(id);
-  if (entry === undefined) return [];
-  return [entry.title, ...Object.values(entry.variants ?? {}).flatMap(({ title }) => title ?? [])].flatMap(formsOf);
+/** Returns all title templates of a finding: its own and those of its variants, each in all its forms (such as singular and plural). */
+function templatesOf(findingId: string): readonly string[] {
+  const definition = findDefinition(findingId);
+  if (definition === undefined) return [];
+  const variantTitles = Object.values(definition.variants ?? {}).flatMap(({ title }) => title ?? []);
+  return [definition.title, ...variantTitles].flatMap(formsOf);
 }
 
-function valuesBy(template: string, title: string): Values | undefined {
-  const names: string[] = [];
-  const parts = template.split(PLACEHOLDER).map((part, at) => {
-    if (at % 2 === 0) return part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-    names.push(part);
-    return '(.+)';
-  });
-  const match = new RegExp(`^${parts.join('')}$`).exec(title);
-  return match === null ? undefined : Object.fromEntries(names.map((name, at) => [name, match[at + 1] ?? '']));
+const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+
+/** Returns the values that turn the template into the title, or undefined if the title does not fit the template. */
+function matchTemplate(template: string, title: string): Values | undefined {
+  // The pieces alternate between literal text and the name of a placeholder.
+  const pieces = template.split(PLACEHOLDER);
+  const names = pieces.filter((_, index) => index % 2 === 1);
+  const pattern = pieces.map((piece, index) => (index % 2 === 1 ? '(.+)' : escapeRegExp(piece))).join('');
+  const match = new RegExp(`^${pattern}$`).exec(title);
+  return match === null ? undefined : Object.fromEntries(names.map((name, index) => [name, match[index + 1] ?? '']));
 }
 
 /** Returns the values that a title has for the placeholders of its definition: `{ suspect: 'n3' }`. */
 export function titleValues(id: string, title: string): Values | undefined {
   for (const template of templatesOf(id)) {
-    const values = valuesBy(template, title);
+    const values = matchTemplate(template, title);
     if (values !== undefined) return values;
   }
   return undefined;
 }
 
 /**
- * One title for the same finding in several clusters. Nodes have names of their own in each of them: `n3 does not respond` and `west does not
- * respond` are `A node does not respond`.
+ * Returns one title for the same finding in several clusters. Values that differ become generic words: `n3 does not respond` and
+ * `west does not respond` give `A node does not respond`.
  */
 export function titleForAll(id: string, titles: readonly string[]): string {
   const [first = id] = titles;
   if (titles.every((title) => title === first)) return first;
-  const template = templatesOf(id).find((one) => titles.some((title) => valuesBy(one, title) !== undefined));
+  const template = templatesOf(id).find((candidate) => titles.some((title) => matchTemplate(candidate, title) !== undefined));
   if (template === undefined) return first;
-  const all = titles.map((title) => titleValues(id, title) ?? {});
-  // `node {suspect}` is a node as a whole where it has no common name.
-  return template.replace(/(?:\bnodes? )?\{(\w+)\}/g, (written: string, name: string, at: number) => {
-    const [value, ...others] = new Set(all.map((values) => values[name]));
-    if (value !== undefined && others.length === 0) return written.replace(PLACEHOLDER, () => value);
-    const general = GENERAL[name] ?? '…';
-    return at === 0 ? general.charAt(0).toUpperCase() + general.slice(1) : general;
+  const valuesOfTitles = titles.map((title) => titleValues(id, title) ?? {});
+  // The pattern includes a preceding "node", so that `node {suspect}` becomes `a node` and not `node a node`.
+  return template.replace(/(?:\bnodes? )?\{(\w+)\}/g, (matched: string, name: string, offset: number) => {
+    const [value, ...otherValues] = new Set(valuesOfTitles.map((values) => values[name]));
+    if (value !== undefined && otherValues.length === 0) return matched.replace(PLACEHOLDER, () => value);
+    const generic = GENERIC_WORDS[name] ?? '…';
+    return offset === 0 ? generic.charAt(0).toUpperCase() + generic.slice(1) : generic;
   });
 }

@@ -5,12 +5,14 @@ import { refusalOf } from './refusals.js';
 import type { ResponseView } from './response-view.js';
 import { errorDetailSchema, healthSchema, validationErrorSchema, versionSchema } from './schemas.js';
 
-/** The kind of caller: `nobody` sends no token, `stranger` an unknown token, `global` a global token, and `user` a user's token. */
+// Describes which callers may use which endpoints of an AISBF node, and recognises the responses that grant or refuse access.
+
+/** The kind of caller: `nobody` sends no token, `stranger` an unknown token, `global` a token from the node's configuration, and `user` a user's. */
 export type Caller = 'nobody' | 'stranger' | 'global' | 'user';
 
 /**
- * A group of endpoints with the same access rules. For a user, `own` is the user's own path and `another` is another user's path. For all
- * other callers, both are `user`.
+ * A group of endpoints with the same access rules. `global` paths belong to no user. A user's path is `own` if that user calls it, `another`
+ * if another user does, and `user` for all other callers. `-chat` marks the chat endpoint, and `-mcp` the Model Context Protocol endpoint.
  */
 export type EndpointClass = 'global' | 'global-chat' | 'user' | 'user-chat' | 'own' | 'own-chat' | 'another' | 'another-chat' | 'own-mcp';
 
@@ -18,11 +20,11 @@ export type EndpointClass = 'global' | 'global-chat' | 'user' | 'user-chat' | 'o
 export interface AccessRule {
   readonly caller: Caller;
   readonly endpoint: EndpointClass;
-  /** Limits the rule to user tokens with this scope. */
+  /** Limits the rule to user tokens with this scope, that is, tokens that are valid only for the API or only for MCP. */
   readonly scope?: 'api' | 'mcp';
   readonly status: number;
   readonly refusal?: Refusal;
-  /** Where the fact was measured: rows of `fixtures/recordings`, sections of `docs/internals/aisbf`. */
+  /** Where the rule was measured: section numbers of the notes in `docs/internals/aisbf`, then rows of `fixtures/recordings`. */
   readonly citation: string;
 }
 
@@ -31,6 +33,7 @@ type ExpectedResponse = Pick<AccessRule, 'status' | 'refusal'>;
 const granted = (status: number): ExpectedResponse => ({ status });
 const refused = (status: number, refusal: Refusal): ExpectedResponse => ({ status, refusal });
 
+/** Returns one rule for each of the endpoint classes. */
 const rules = (
   caller: Caller,
   expected: ExpectedResponse,
@@ -48,7 +51,8 @@ const rules = (
 
 /**
  * The access rules of released AISBF nodes. Chats are tested with an empty body, so an authorised caller gets a validation error (422)
- * before anything runs. That costs nothing and reaches no provider.
+ * before anything runs. That costs nothing and reaches no provider. Likewise, a user's path is tested with a listing that does not exist,
+ * so an authorised user gets 400.
  */
 export const releasedAccess: readonly AccessRule[] = [
   ...rules('nobody', refused(401, 'missing-authorization'), '1.2, 12.C; auth/health-no-token, chat-no-token, user-path-no-token', [

@@ -7,7 +7,7 @@ import { isMadeByGateway } from './node-grammar.js';
 import { responseMessageOf } from './response-message.js';
 import { STORE_ERROR } from './store-errors.js';
 
-/** The component that produced a response. The diagnosis uses it to attribute an error to the right component. */
+/** The author of a response is the component that produced it. The diagnosis uses it to attribute an error to the right component. */
 export type Author =
   | 'node'
   /* The balancer, or an edge proxy in front of it. */
@@ -26,6 +26,7 @@ export type Author =
 export const showsAuthor = (request: ProbeRequest): boolean =>
   request.kind === 'http' && request.method !== 'HEAD' && !request.path.startsWith('/dashboard');
 
+/** Whether a gateway (a balancer or a proxy) produced the response, and not a node. */
 export const isFromGateway = (request: ProbeRequest, http: HttpResponse): boolean =>
   showsAuthor(request) && isMadeByGateway(responseView(http), http.headers['server']);
 
@@ -41,19 +42,25 @@ const CODES_AFTER_PROVIDER_CALL: ReadonlySet<ChatMeaning['code']> = new Set([
 /** The Python error that a node returns when a provider's response has an unexpected shape. */
 const UNEXPECTED_SHAPE = 'object has no attribute';
 
+/** Returns the component that produced an HTTP response. */
 export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author {
   if (request.kind !== 'http' || !showsAuthor(request)) return 'unknown';
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
   if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
+  // `meaningOf` classifies the response to a chat.
   const { code, reachedProvider, detail } = meaningOf(responseView(http));
-  return reachedProvider && (CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE)) ? 'provider' : 'node';
+  const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);
+  return reachedProvider && reportsProviderResult ? 'provider' : 'node';
 }
 
-/** In these failures the store did not reply, unless the outcome has an error number. */
-const WITHOUT_A_REPLY: ReadonlySet<ErrorClass> = new Set(['store-refused', 'store-timeout', 'store-tls']);
+/** The store failures in which the store normally sends no reply. */
+const CONNECTION_FAILURES: ReadonlySet<ErrorClass> = new Set(['store-refused', 'store-timeout', 'store-tls']);
 
+/** Returns who reported the error of a failed request: MySQL or Redis if it replied with an error, and otherwise our own client. */
 export function authorOfFailure(outcome: Extract<Outcome, { kind: 'unanswered' }>): Author {
-  const hasReplied = outcome.errorNumber !== undefined || (outcome.class.startsWith('store-') && !WITHOUT_A_REPLY.has(outcome.class));
-  return hasReplied ? 'store' : 'driver';
+  // Only a reply from the store has an error number.
+  if (outcome.errorNumber !== undefined) return 'store';
+  const isErrorReply = outcome.class.startsWith('store-') && !CONNECTION_FAILURES.has(outcome.class);
+  return isErrorReply ? 'store' : 'driver';
 }

@@ -1,6 +1,10 @@
 import type { Identity } from '../cluster-file/cluster.js';
 import type { ChatTarget, ModelRef } from './contract.js';
 
+// Decides the path and the model name (together, the "chat target") with which a caller reaches a model. An identity is a caller with a
+// global token or a user's token. Besides a provider's model, a name can select a rotation (a group of models that take turns) or an
+// autoselect (which picks one for each request). Both exist globally, and as a user's own (`user-rotation`, `user-autoselect`).
+
 /** The chat paths for a global token and for a user's token. Measured on 0.99.87; docs/internals/aisbf 1.5. */
 const GLOBAL_CHAT = '/api/v1/chat/completions';
 const userChat = (username: string): string => `/api/u/${encodeURIComponent(username)}/chat/completions`;
@@ -35,8 +39,8 @@ function asUserDefined(model: ModelRef): ModelRef | undefined {
 
 /**
  * Returns every chat target through which `identity` may reach `model`, the most likely first. A user can have two, because only the node's
- * database knows whether the user is an administrator, and whether the id names one of the user's own routes.
- * @param isBroken whether the release returns 500 for this kind of model; such a target is tried only if the route names it explicitly
+ * database knows whether the user is an administrator, and whether the id names one of the user's own rotations or autoselects.
+ * @param isBroken whether the release returns 500 for this kind of model; such a kind is never added as a guess
  */
 export function candidateChatTargets(
   model: ModelRef,
@@ -50,15 +54,19 @@ export function candidateChatTargets(
   }
   const userDefined = asUserDefined(model);
   const candidates = identity.role === 'user' ? [userDefined, model] : [model, userDefined];
+  // The declared role may be wrong, so the targets are built as if the user could reach global models.
   const administrator: Identity = { ...identity, role: 'admin' };
-  return candidates.flatMap((candidate) =>
-    candidate === undefined || isBroken(candidate) ? [] : (chatTarget(candidate, administrator, separator) ?? []),
-  );
+  return candidates
+    .filter((candidate) => candidate !== undefined)
+    .filter((candidate) => !isBroken(candidate))
+    .map((candidate) => chatTarget(candidate, administrator, separator))
+    .filter((target) => target !== undefined);
 }
 
 /**
- * Returns a request that tests a user's access without side effects. `none` is not a listing, so an authorised user gets 400 `Invalid config
- * type`, and the node neither reads nor caches the user's configuration. The path ends in /models, which bypasses the broken tier check.
+ * Returns a path that tests a user's access without side effects, and the status (`accepted`) that an authorised user gets. No listing is
+ * named `none`, so the node returns 400 `Invalid config type`, and neither reads nor caches the user's configuration. The path ends in
+ * /models, because on other paths the node checks the user's account tier, and that code is broken.
  * Measured on 0.99.87; docs/internals/aisbf 1.4, 12.B 2.
  */
 export const userProbe = (username: string): { readonly path: string; readonly accepted: number } => ({

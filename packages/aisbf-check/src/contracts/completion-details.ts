@@ -11,7 +11,7 @@ export interface ToolCall {
   readonly arguments: string;
 }
 
-/** Specs can test these parts of a completion, beside its text. */
+/** The parts of a chat completion, other than its text, that user-defined tests can check. */
 export interface CompletionDetails {
   readonly toolCalls: readonly ToolCall[];
   readonly finishReason: string | undefined;
@@ -23,48 +23,64 @@ const toolCallPart = z.looseObject({
   index: z.number().nullish(),
   function: z.looseObject({ name: z.string().nullish(), arguments: z.unknown().optional() }).nullish(),
 });
-const message = z.looseObject({ tool_calls: z.array(toolCallPart).nullish() });
-const choices = z.looseObject({
-  choices: z.array(z.looseObject({ message: message.nullish(), delta: message.nullish(), finish_reason: z.string().nullish() })),
+const messageSchema = z.looseObject({ tool_calls: z.array(toolCallPart).nullish() });
+const choicesSchema = z.looseObject({
+  choices: z.array(
+    z.looseObject({ message: messageSchema.nullish(), delta: messageSchema.nullish(), finish_reason: z.string().nullish() }),
+  ),
 });
 
 /** Some providers send the arguments as an object, where OpenAI sends a JSON text. */
-const argumentText = (value: unknown): string => (typeof value === 'string' ? value : value == null ? '' : JSON.stringify(value));
+function argumentText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  return value == null ? '' : JSON.stringify(value);
+}
 
+/** Returns the JSON of each `data:` line of a stream. */
 function eventsOf(body: string): readonly unknown[] {
   return body.split(/\r?\n/).flatMap((line) => {
     try {
       return line.startsWith('data:') ? [parseJson(line.slice('data:'.length))] : [];
     } catch {
-      // `[DONE]` is not JSON, and a stream with another such line has been rejected before.
+      // The final `[DONE]` is not JSON. Any other invalid line has already failed the validation of the stream.
       return [];
     }
   });
 }
 
-/** A stream sends a tool call in parts that share an index. A part with a name and no index begins a new call. */
+/**
+ * Reassembles the tool calls of a stream, which sends each call in parts that share an index. A part without an index continues the last
+ * call. A part begins a new call if it brings a second name: any name without an index, or a different name with the same index.
+ */
 function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonly ToolCall[] {
   const calls: ToolCall[] = [];
-  const positions = new Map<number, number>();
+  const positionByIndex = new Map<number, number>();
   for (const { index, function: called } of parts) {
     const name = called?.name ?? '';
-    const known = index == null ? calls.length - 1 : positions.get(index);
-    const earlier = known === undefined ? undefined : calls[known];
-    const isNew = earlier === undefined || (name !== '' && earlier.name !== '' && (index == null || name !== earlier.name));
-    const position = isNew || known === undefined ? calls.length : known;
-    if (index != null) positions.set(index, position);
-    calls[position] = {
-      name: name || (calls[position]?.name ?? ''),
-      arguments: (calls[position]?.arguments ?? '') + argumentText(called?.arguments),
-    };
+    const openPosition = index == null ? calls.length - 1 : positionByIndex.get(index);
+    const openCall = openPosition === undefined ? undefined : calls[openPosition];
+    const bothHaveNames = name !== '' && openCall?.name !== '';
+    const bringsSecondName = bothHaveNames && (index == null || name !== openCall?.name);
+    const continuesOpenCall = openPosition !== undefined && openCall !== undefined && !bringsSecondName;
+    const position = continuesOpenCall ? openPosition : calls.length;
+    if (index != null) positionByIndex.set(index, position);
+    const soFar = calls[position] ?? { name: '', arguments: '' };
+    calls[position] = { name: name || soFar.name, arguments: soFar.arguments + argumentText(called?.arguments) };
   }
   return calls;
 }
 
-/** The record has the times of network reads, not of chunks. A read holds at least one chunk as a rule, so this is an upper bound. */
+/**
+ * Estimates when the first chunk with content arrived. `arrivalsMs` holds the time of each network read, not of each chunk. A read
+ * usually holds at least one chunk, so chunk N has arrived by read N at the latest.
+ */
 function firstTokenMs(events: readonly unknown[], { arrivalsMs = [] }: HttpResponse): number | undefined {
-  const first = events.findIndex((event) => isUseful(chunkSchema.safeParse(event).data?.choices[0]?.delta ?? {}, undefined, undefined));
-  return arrivalsMs[first] ?? arrivalsMs.at(-1);
+  const firstContentIndex = events.findIndex((event) => {
+    const delta = chunkSchema.safeParse(event).data?.choices[0]?.delta ?? {};
+    // Only the delta counts here, so no finish reason and no usage are passed.
+    return isUseful(delta, undefined, undefined);
+  });
+  return arrivalsMs[firstContentIndex] ?? arrivalsMs.at(-1);
 }
 
 /** Reads the details of a completion, streamed or not. */
@@ -72,9 +88,10 @@ export function completionDetails(http: HttpResponse): CompletionDetails {
   const view = responseView(http);
   const isStream = view.contentType.startsWith('text/event-stream');
   const events = isStream ? eventsOf(view.body) : [view.json];
-  const firstChoices = events.flatMap((event) => choices.safeParse(event).data?.choices.slice(0, 1) ?? []);
+  const firstChoices = events.flatMap((event) => choicesSchema.safeParse(event).data?.choices.slice(0, 1) ?? []);
   const parts = firstChoices.flatMap((choice) => (choice.message ?? choice.delta)?.tool_calls ?? []);
   return {
+    // Without streaming, each part is a whole call, so each gets an index of its own.
     toolCalls: joinToolCalls(isStream ? parts : parts.map((part, index) => ({ ...part, index }))),
     finishReason: firstChoices.findLast((choice) => choice.finish_reason)?.finish_reason ?? undefined,
     firstTokenMs: isStream ? firstTokenMs(events, http) : undefined,

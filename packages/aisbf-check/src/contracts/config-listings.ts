@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { autoselectsSchema, providersSchema, rotationsSchema } from './schemas.js';
 
 /*
- * The fields that built-in checks read of a node's configuration listings (docs/internals/aisbf 1.3, 1.4). `z.object` drops all others: an
- * administrator is shown the whole configuration of every provider, with its keys.
+ * Schemas that reduce a node's configuration listings to the fields that built-in checks read (docs/internals/aisbf 1.3, 1.4).
+ * `z.object` drops all other fields. That matters because an administrator's listing includes the API keys of every provider.
+ * Rotations and autoselects are AISBF's two ways to route a request to one of several models.
  */
 
 const provider = providersSchema.shape.providers.valueType;
@@ -15,14 +16,17 @@ const listOf = (item: z.ZodObject) => z.array(z.object(item.shape));
 
 const userListing = (list: string) => z.looseObject({ [list]: byId({ source: z.string().optional() }) });
 
-const LISTINGS: readonly (readonly [path: RegExp, fields: z.ZodType])[] = [
-  [/^\/api\/v1\/providers$/, z.looseObject({ providers: byId(provider.shape) })],
-  [/^\/api\/rotations$/, byId({ ...rotation.shape, models: listOf(rotation.shape.models.element) })],
-  [/^\/api\/autoselect$/, byId({ ...autoselect.shape, available_models: listOf(autoselect.shape.available_models.element) })],
-  [/^\/api\/u\/[^/]+\/providers$/, userListing('providers')],
-  [/^\/api\/u\/[^/]+\/rotations$/, userListing('rotations')],
-  [/^\/api\/u\/[^/]+\/autoselects$/, userListing('autoselects')],
+const LISTINGS: readonly { readonly pattern: RegExp; readonly schema: z.ZodType }[] = [
+  { pattern: /^\/api\/v1\/providers$/, schema: z.looseObject({ providers: byId(provider.shape) }) },
+  { pattern: /^\/api\/rotations$/, schema: byId({ ...rotation.shape, models: listOf(rotation.shape.models.element) }) },
+  {
+    pattern: /^\/api\/autoselect$/,
+    schema: byId({ ...autoselect.shape, available_models: listOf(autoselect.shape.available_models.element) }),
+  },
+  { pattern: /^\/api\/u\/[^/]+\/providers$/, schema: userListing('providers') },
+  { pattern: /^\/api\/u\/[^/]+\/rotations$/, schema: userListing('rotations') },
+  { pattern: /^\/api\/u\/[^/]+\/autoselects$/, schema: userListing('autoselects') },
 ];
 
-/** The schema that keeps the fields which built-in checks read at this path; undefined if it is not a configuration listing. */
-export const configListingAt = (path: string): z.ZodType | undefined => LISTINGS.find(([paths]) => paths.test(path))?.[1];
+/** Returns the schema for the listing at this path, or undefined if the path is not a configuration listing. */
+export const configListingAt = (path: string): z.ZodType | undefined => LISTINGS.find(({ pattern }) => pattern.test(path))?.schema;

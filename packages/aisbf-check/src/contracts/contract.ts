@@ -7,6 +7,10 @@ import type { StreamDefect } from './event-stream.js';
 import type { ClusterQuirk, QuirkId } from './quirks.js';
 import type { ResponseView } from './response-view.js';
 
+// The types of a contract, which describes how an AISBF node of one release behaves. AISBF's own terms:
+// - A rotation spreads requests over several members, each a model of a provider. An autoselect picks a rotation for each request.
+// - A provider that fails repeatedly goes into cooldown: the nodes do not call it for a while.
+
 /** A parsed model name of a cluster file, such as `rotation/quick` or `PROVIDER/MODEL`. */
 export type ModelRef =
   | { readonly kind: 'rotation' | 'autoselect' | 'user-provider' | 'user-rotation' | 'user-autoselect'; readonly id: string }
@@ -21,7 +25,7 @@ export interface ChatTarget {
 
 export type { ResponseView } from './response-view.js';
 
-/** The interpretation of the response to a chat. */
+/** The classification of the response to a chat request: whether it completed, and if not, why. "Upstream" means the provider. */
 export interface ChatMeaning {
   readonly code:
     | 'completed'
@@ -44,15 +48,15 @@ export interface ChatMeaning {
   readonly reachedProvider: boolean;
   readonly detail: string;
   readonly refusal?: Refusal;
-  /** The completion is well-formed but has no text, no tool call and no reason for that. The node counts it as a success. */
+  /** The completion is well-formed, but has neither text nor a tool call, and gives no reason for that. The node counts it as a success. */
   readonly isEmpty?: true;
   /** The response says that a rotation's first choice failed and another member responded. */
   readonly failedOver?: true;
   /** The provider that served the chat, if the response names it. */
   readonly servedBy?: string;
-  /** The members of a rotation that failed after trying them, as the response lists them. */
+  /** If a rotation failed after trying its members: their providers, as the response lists them. */
   readonly failedProviders?: readonly string[];
-  /** The members of a rotation that failed without trying any, because all were in cooldown. */
+  /** If a rotation failed without trying a member, because all were in cooldown: their providers. */
   readonly skippedProviders?: readonly string[];
   /** The error of the rotation's last attempt. */
   readonly lastError?: string;
@@ -72,6 +76,7 @@ export type EndpointId =
   | 'rotations'
   | 'autoselects';
 
+/** A read-only endpoint of a node. */
 export interface Endpoint {
   readonly id: EndpointId;
   readonly method: 'GET';
@@ -81,7 +86,7 @@ export interface Endpoint {
   /** True if the node uses Redis for this endpoint, and hangs while Redis is down. */
   readonly needsCache?: true;
   readonly schema: z.ZodType;
-  /** Where the fact was measured. */
+  /** The section of the project's notes that records this endpoint's measured behaviour. */
   readonly citation: string;
 }
 
@@ -96,6 +101,7 @@ export interface CacheKeyParts {
   readonly maxTokens?: number;
 }
 
+/** A SQL query that lists a part of what the cluster's database contains, such as its users. */
 export interface InventoryQuery {
   readonly id: string;
   readonly title: string;
@@ -111,6 +117,7 @@ export interface Member {
 
 /** The expected behaviour of an AISBF node of one release. It consists of data and pure functions, and does no I/O. */
 export interface Contract {
+  /** `aisbf-0.99` is the behaviour of released nodes, and `playbook` is the behaviour that AISBF's playbook describes. */
   readonly id: 'aisbf-0.99' | 'playbook';
   readonly release: string;
   /** The known deviations of this release from the intended behaviour. */
@@ -140,13 +147,13 @@ export interface Contract {
   readonly chatSchema: z.ZodType;
   readonly schemas: Readonly<Record<string, z.ZodType>>;
   refusalOf(response: ResponseView): Refusal | undefined;
-  /** Interprets the response to a chat. `sent` matters in one case: a plain 500 to a direct chat means that no provider was called. */
+  /** Classifies the response to a chat. `sent` is the kind of model called. It matters for a plain 500: a `direct` chat then reached no provider. */
   meaningOf(response: ResponseView, sent?: 'direct' | 'rotation' | 'autoselect'): ChatMeaning;
   cacheKey(parts: CacheKeyParts): string;
   readonly defaultCachePrefix: string;
   readonly defaultResponsePrefix: string;
   readonly inventoryQueries: readonly InventoryQuery[];
-  /** A table that every AISBF schema has. A starting node looks for it in every schema that its account can see. */
+  /** A table that marks a MySQL schema as AISBF's. A starting node looks for this table in every schema that its account can see. */
   readonly markTable: string;
   /** The columns that a fully migrated database has, by table. */
   readonly requiredColumns: Readonly<Record<string, readonly string[]>>;

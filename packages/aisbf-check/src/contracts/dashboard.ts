@@ -3,10 +3,14 @@ import type { ResponseView } from './response-view.js';
 
 /** The parts of AISBF's web dashboard that checks use: the login form, and the pages that test a session. */
 export interface DashboardSurface {
+  /** The path of the login form, and the names of its two fields. */
   readonly login: { readonly path: string; readonly username: string; readonly password: string };
   /** After this many failed logins within the window, the node locks the user name for a while. Each process counts separately. */
   readonly lockout: { readonly failures: number; readonly windowSeconds: number };
-  /** A path that allows this many methods, but not HEAD. Its `Allow` header identifies the process, because each lists them in a random order. */
+  /**
+   * A path that rejects HEAD with an `Allow` header of `methods` methods. Each worker process of a node lists them in its own random order,
+   * so the order identifies the process.
+   */
   readonly manyMethods: { readonly path: string; readonly methods: number };
   /** A small read-only page that needs a session. */
   readonly probe: string;
@@ -14,6 +18,7 @@ export interface DashboardSurface {
   readonly rotation: { readonly path: string; readonly id: string; readonly config: string };
   /** The path that makes a node drop the cached configuration of the logged-in user, and read it from the database again. */
   readonly reload: string;
+  /** The sections of the project's notes that record these measurements. */
   readonly citation: string;
 }
 
@@ -28,6 +33,8 @@ export const releasedDashboard: DashboardSurface = {
   citation: 'docs/internals/aisbf 6, 1.9, 12.D row 23',
 };
 
+// The functions below classify the dashboard's responses. Their parameter `location` is the response's Location header.
+
 export type LoginMeaning = 'logged-in' | 'refused' | 'unknown';
 export type SessionMeaning = 'honoured' | 'refused' | 'unknown';
 
@@ -39,7 +46,8 @@ function parseLocation(location: string | undefined): URL | undefined {
 /** Interprets the response to a login. Both success and failure return 303, so only the redirect target shows the result. */
 export function loginMeaning(response: Pick<ResponseView, 'status'>, location: string | undefined): LoginMeaning {
   const page = parseLocation(location);
-  if (response.status !== 303 || page === undefined || !page.pathname.startsWith('/dashboard')) return 'unknown';
+  const redirectsToDashboard = response.status === 303 && page?.pathname.startsWith('/dashboard') === true;
+  if (page === undefined || !redirectsToDashboard) return 'unknown';
   return page.pathname === releasedDashboard.login.path ? 'refused' : 'logged-in';
 }
 
@@ -63,7 +71,7 @@ export function methodOrder({ status }: Pick<ResponseView, 'status'>, allow: str
   return status === 405 && methods.length === releasedDashboard.manyMethods.methods ? methods.join(' ') : undefined;
 }
 
-/** Returns the absolute URL in a node's redirect to the login page. Behind a proxy that identifies itself, the redirect has none. */
+/** Returns the URL of a node's redirect to the login page, if it is absolute. It is relative behind a proxy that identifies itself. */
 export function loginRedirectUrl({ status }: Pick<ResponseView, 'status'>, location: string | undefined): URL | undefined {
   if (status !== 303 || location === undefined || !URL.canParse(location)) return undefined;
   const page = new URL(location);

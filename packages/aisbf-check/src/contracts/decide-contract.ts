@@ -4,6 +4,9 @@ import type { ContractId } from './registry.js';
 import { rootSchema } from './schemas.js';
 import { isBefore, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
+// Detects which contract (expected behaviour) applies to a cluster: that of an AISBF release, or `playbook`, which is AISBF as its playbook
+// describes it. An endpoint is "open" if it needs no token. On a released node with authentication, `/health` needs one.
+
 /** What one node revealed about its version and its authentication. Fields that could not be determined are absent. */
 export interface NodeTraits {
   readonly node?: string;
@@ -22,11 +25,13 @@ export interface NodeTraits {
 export interface Decision {
   readonly contract: ContractId;
   readonly release: string;
-  /** Authentication is enabled, but `/health` cannot test a token on most nodes. */
+  /** Authentication is enabled, but on most nodes a gateway serves or blocks `/health`, so that path cannot be used to test a token. */
   readonly openHealth?: true;
   /** Explains the decision to the user in one sentence. */
   readonly why: string;
 }
+
+const isMajority = (count: number, total: number): boolean => count * 2 > total;
 
 /** Counts the nodes on which `/version` needs a token and `/health` does not. Either a gateway exempts `/health`, or they follow the playbook. */
 const countOpenHealth = (observed: readonly NodeTraits[]): number =>
@@ -36,31 +41,31 @@ const countBlockedHealth = (observed: readonly NodeTraits[]): number => observed
 
 /** Whether `/health` cannot test a token on most nodes although authentication is enabled, because a gateway serves or blocks it. */
 export const isHealthIntercepted = (observed: readonly NodeTraits[]): boolean =>
-  (countOpenHealth(observed) + countBlockedHealth(observed)) * 2 > observed.length;
+  isMajority(countOpenHealth(observed) + countBlockedHealth(observed), observed.length);
 
 /**
- * Detects the contract (the expected behaviour of the nodes) for `contract: auto`, by majority. It is either that of an AISBF release, or
- * `playbook`, which is AISBF as its playbook describes it. A reported release decides first. `playbook` needs an open `/health` and a
- * protected `/version`, because released nodes ship with authentication disabled and have an open `/health` too.
+ * Chooses the contract for a cluster file with `contract: auto`. The first rule that applies wins:
+ * 1. Most of the reported versions are AISBF releases: the most frequent release.
+ * 2. Most nodes have an open `/health` and a protected `/version`: `playbook`. An open `/health` alone is not enough, because released
+ *    nodes with authentication disabled have it too.
+ * 3. Otherwise the default release is assumed.
  */
 export function decideContract(observed: readonly NodeTraits[]): Decision {
   const total = observed.length;
-  const versions = tally(observed.flatMap(({ version }) => (version === undefined ? [] : [version])));
-  const versionSummary =
-    versions.length === 0
-      ? 'AISBF version unknown'
-      : `AISBF ${versions.map(([version, nodes]) => `${version} on ${formatNodeCount(nodes, total)}`).join(', ')}`;
+  const versions = countVersions(observed.map(({ version }) => version).filter((version) => version !== undefined));
+  const versionTexts = versions.map(({ version, nodes }) => `${version} on ${formatNodeCount(nodes, total)}`);
+  const versionSummary = versions.length === 0 ? 'AISBF version unknown' : `AISBF ${versionTexts.join(', ')}`;
   const openHealthCount = countOpenHealth(observed);
+  const isHealthMostlyOpen = isMajority(openHealthCount, total);
   // If most nodes have an open `/health`, a version from 2.0.0 on belongs to other software.
-  const releases = versions.filter(
-    ([version]) => releaseOf(version) !== undefined && (openHealthCount * 2 <= total || isBefore(version, '2.0.0')),
-  );
-  const release = releaseOf(releases[0]?.[0] ?? '');
-  const releasedCount = sum(releases);
-  if (release !== undefined && releasedCount * 2 > sum(versions)) {
+  const mayBeAisbf = (version: string): boolean => !isHealthMostlyOpen || isBefore(version, '2.0.0');
+  const releases = versions.filter(({ version }) => releaseOf(version) !== undefined && mayBeAisbf(version));
+  const [mostFrequent] = releases;
+  const release = mostFrequent === undefined ? undefined : releaseOf(mostFrequent.version);
+  if (release !== undefined && isMajority(sumNodes(releases), sumNodes(versions))) {
     const openHealth = isHealthIntercepted(observed);
     const newerNote = isBefore(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
-    const openHealthNote = openHealthCount * 2 > total ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';
+    const openHealthNote = isHealthMostlyOpen ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';
     return {
       contract: 'aisbf-0.99',
       release,
@@ -69,7 +74,7 @@ export function decideContract(observed: readonly NodeTraits[]): Decision {
     };
   }
 
-  if (openHealthCount * 2 > total && total > 0) {
+  if (isHealthMostlyOpen) {
     return {
       contract: 'playbook',
       release: AS_DESIGNED,
@@ -88,14 +93,23 @@ export function decideContract(observed: readonly NodeTraits[]): Decision {
   };
 }
 
-const formatNodeCount = (nodes: number, total: number): string =>
-  total === 1 ? 'the only node' : `${nodes === total ? 'all' : `${nodes} of`} ${total} nodes`;
-
-/** Counts each value, the most frequent first. Ties are sorted by name, so that the order of the nodes does not matter. */
-function tally(values: readonly string[]): readonly (readonly [string, number])[] {
-  const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return [...counts].sort(([a, m], [b, n]) => n - m || a.localeCompare(b));
+function formatNodeCount(nodes: number, total: number): string {
+  if (total === 1) return 'the only node';
+  return nodes === total ? `all ${total} nodes` : `${nodes} of ${total} nodes`;
 }
 
-const sum = (counts: readonly (readonly [string, number])[]): number => counts.reduce((total, [, nodes]) => total + nodes, 0);
+interface VersionCount {
+  readonly version: string;
+  readonly nodes: number;
+}
+
+/** Counts the nodes of each version, the most frequent first. Ties are sorted by version, so that the order of the nodes does not matter. */
+function countVersions(versions: readonly string[]): readonly VersionCount[] {
+  const counts = new Map<string, number>();
+  for (const version of versions) counts.set(version, (counts.get(version) ?? 0) + 1);
+  return [...counts]
+    .map(([version, nodes]) => ({ version, nodes }))
+    .sort((a, b) => b.nodes - a.nodes || a.version.localeCompare(b.version));
+}
+
+const sumNodes = (counts: readonly VersionCount[]): number => counts.reduce((total, { nodes }) => total + nodes, 0);

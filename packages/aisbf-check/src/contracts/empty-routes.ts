@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import type { Contract } from './contract.js';
 
+// Finds routes that have nothing to send a request to. In AISBF, a rotation spreads requests over its members (models of providers), and
+// an autoselect picks one of its rotations for each request.
+
 /** The path of a rotation's own configuration (docs/internals/aisbf 1.4). */
 export const rotationPath = (id: string): string => `/api/rotations/${encodeURIComponent(id)}`;
 
@@ -13,15 +16,15 @@ export function hasNoProviders(json: unknown): boolean | undefined {
 }
 
 /**
- * The rotations that `GET /api/rotations` lists without a model. They may work nevertheless: a member that names no model uses all models of its
- * provider, and the listing leaves it out. Only {@link rotationPath} shows such members.
+ * Returns the ids of the rotations that `GET /api/rotations` lists without a member. Such a rotation may still work, because the listing
+ * omits members that name only a provider and no model. Only the configuration at {@link rotationPath} shows those.
  */
 export const rotationsListedEmpty = (rotations: ReturnType<Contract['rotationsOf']>): readonly string[] =>
-  [...rotations].flatMap(([id, members]) => (members.length === 0 ? id : []));
+  [...rotations].filter(([, members]) => members.length === 0).map(([id]) => id);
 
-/** The autoselects that have no member, or only empty rotations. A node does not use the fallback unless it is a member. */
+/** Returns the ids of the autoselects that have no rotation, or only empty ones. Their `fallback` is ignored, as a node uses it only if it is one of these. */
 export const emptyAutoselects = (
   autoselects: ReturnType<Contract['autoselectsOf']>,
   emptyRotations: readonly string[],
 ): readonly string[] =>
-  [...autoselects].flatMap(([id, { rotations }]) => (rotations.every((rotation) => emptyRotations.includes(rotation)) ? id : []));
+  [...autoselects].filter(([, { rotations }]) => rotations.every((rotation) => emptyRotations.includes(rotation))).map(([id]) => id);

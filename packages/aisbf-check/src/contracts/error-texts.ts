@@ -1,16 +1,19 @@
 import type { ChatMeaning } from './contract.js';
 import { STORE_ERROR } from './store-errors.js';
 
+/** A response with one of these statuses and a matching error text is classified as `code`. */
 interface TextRule {
   readonly statuses: readonly number[];
   readonly text: RegExp;
   readonly code: ChatMeaning['code'];
+  /** True if the node may have called a provider before it failed. */
   readonly reachedProvider: boolean;
 }
 
 /**
  * Classifies a node's error responses of the form `{"detail": TEXT}`. The first matching rule wins.
- * Measured on 0.99.87 and 0.99.92; docs/internals/aisbf 1.6 (error table),
+ * "Upstream" means the provider, and a cooldown is the time for which nodes avoid a provider that has failed.
+ * Measured on 0.99.87 and 0.99.92. The sections of the notes are docs/internals/aisbf 1.6 (error table),
  * D4 (503), D5 (429), 8 (what counts as a provider's failure), 9 row 35 (tiktoken).
  */
 export const DETAIL_RULES: readonly TextRule[] = [
@@ -35,8 +38,9 @@ export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [404], text: /^Not found$/i, code: 'provider-unknown', reachedProvider: false },
   { statuses: [502], text: /^All autoselect models failed$/, code: 'all-providers-failed', reachedProvider: true },
   { statuses: [508], text: /[Ll]oop detected|depth limit/, code: 'all-providers-failed', reachedProvider: true },
+  // These are Python errors in the node's own code, or in its tokenizer library.
   { statuses: [500], text: /tiktoken|object has no attribute|is not defined/, code: 'internal-error', reachedProvider: true },
-  // The node's stores or its machine failed. The errno values are: no memory, no permission, no file descriptors, disk full, disk read-only.
+  // MySQL, Redis or the node's machine failed. The errno values are: no memory, no permission, no file descriptors, disk full, disk read-only.
   { statuses: [500], text: STORE_ERROR, code: 'internal-error', reachedProvider: true },
   { statuses: [500], text: /^\[Errno (12|13|23|24|28|30)\] /, code: 'internal-error', reachedProvider: true },
   // The node's JSON parsers return these errors if a provider's response is not JSON.
@@ -52,10 +56,12 @@ export const DETAIL_RULES: readonly TextRule[] = [
     code: 'upstream-rate-limited',
     reachedProvider: true,
   },
+  // Any other text with these statuses is a provider's error that the node passes on.
   { statuses: [500, 502], text: /./s, code: 'upstream-failed', reachedProvider: true },
   { statuses: [429], text: /./s, code: 'upstream-rate-limited', reachedProvider: true },
   { statuses: [401], text: /^API key required$/, code: 'upstream-failed', reachedProvider: false },
 ];
 
+/** Returns the first rule that matches an error response, or undefined if none does. */
 export const meaningOfDetail = (status: number, detail: string): TextRule | undefined =>
   DETAIL_RULES.find((rule) => rule.statuses.includes(status) && rule.text.test(detail));

@@ -3,30 +3,37 @@ import { parseJson } from '../model/json-text.js';
 import { chunkSchema } from './schemas.js';
 import { isUseful, textOf } from './useful-completion.js';
 
-/** A streamed completion, reassembled from its chunks. */
+/**
+ * A streamed completion, reassembled from its chunks. A complete stream ends with a chunk that has a `finish_reason`, and then the line
+ * `data: [DONE]`. AISBF may add a "banner", a chunk that announces a failover to another provider.
+ */
 export interface StreamView {
   /** The text of a `data: {"error": ...}` line: the stream failed although its status is 200. */
   readonly error?: string;
   /** The first line that is not a valid chunk. */
   readonly malformed?: string;
-  /** A chunk gave a finish_reason, or `data: [DONE]` came. */
+  /** The stream has ended in either way: it is `closed` or `terminated`. */
   readonly finished: boolean;
   /** A chunk gave a finish_reason. */
   readonly closed: boolean;
   /** `data: [DONE]` came. */
   readonly terminated: boolean;
-  /** A chunk came after the terminator, or text after the last chunk. Some providers repeat the finish reason, which is no defect. */
+  /** The stream went on after its end: a chunk came after `[DONE]`, or more text after the finish reason. A repeated finish reason does not count. */
   readonly wentOn: boolean;
-  /** The ids of the chunks in order, without immediate repeats and without the banner, a chunk in which AISBF announces a failover. */
+  /** The ids of the chunks in order, without immediate repeats and without the banner's id. */
   readonly ids: readonly string[];
   /** A chunk had text, a tool call, or a stated reason for having neither. */
   readonly isUseful: boolean;
   readonly chunks: number;
   readonly text: string;
   readonly id?: string;
+  /** The provider that the banner names. */
   readonly provider?: string;
   readonly totalTokens?: number;
 }
+
+const BANNER_ID_PREFIX = 'failover-';
+const MAX_QUOTED_LINE_LENGTH = 200;
 
 const errorLineSchema = z.looseObject({ error: z.union([z.string(), z.looseObject({ message: z.string() })]) });
 const bannerSchema = z.looseObject({ provider: z.string().min(1) });
@@ -52,6 +59,7 @@ export function readStream(body: string): StreamView {
   return view;
 }
 
+/** Returns the state of the stream after one more `data:` line. */
 function applyDataLine(view: StreamView, data: string): StreamView {
   const json = tryParseJson(data);
   const error = errorLineSchema.safeParse(json);
@@ -60,18 +68,18 @@ function applyDataLine(view: StreamView, data: string): StreamView {
     return { ...view, error: view.error ?? (typeof reported === 'string' ? reported : reported.message) };
   }
   const chunk = chunkSchema.safeParse(json);
-  if (!chunk.success) return { ...view, malformed: view.malformed ?? data.slice(0, 200) };
-  const provider = bannerSchema.safeParse(json);
+  if (!chunk.success) return { ...view, malformed: view.malformed ?? data.slice(0, MAX_QUOTED_LINE_LENGTH) };
+  const banner = bannerSchema.safeParse(json);
   const choice = chunk.data.choices[0];
   const content = textOf(choice?.delta?.content);
   const id = chunk.data.id ?? '';
   const totalTokens = chunk.data.usage?.total_tokens;
   const hasFinishReason = (choice?.finish_reason ?? '') !== '';
-  const isBanner = id.startsWith('failover-');
+  const isBanner = id.startsWith(BANNER_ID_PREFIX);
   const isNewId = !isBanner && id !== '' && id !== view.ids.at(-1);
   const continuesAfterFinish = view.closed && content !== '' && (isNewId || !hasFinishReason);
   // The stream's id is the first one that does not belong to a banner.
-  const hasFinalId = view.id !== undefined && !view.id.startsWith('failover-');
+  const hasFinalId = view.id !== undefined && !view.id.startsWith(BANNER_ID_PREFIX);
   return {
     ...view,
     closed: view.closed || hasFinishReason,
@@ -82,7 +90,7 @@ function applyDataLine(view: StreamView, data: string): StreamView {
     text: view.text + content,
     finished: view.finished || hasFinishReason,
     ...(id !== '' && !hasFinalId && { id }),
-    ...(provider.success && { provider: provider.data.provider }),
+    ...(banner.success && { provider: banner.data.provider }),
     ...(typeof totalTokens === 'number' && { totalTokens }),
   };
 }
@@ -91,12 +99,14 @@ function applyDataLine(view: StreamView, data: string): StreamView {
 export type StreamDefect = 'broken-line' | 'several-completions' | 'goes-on-after-its-end' | 'no-last-chunk' | 'no-terminator';
 
 /**
- * Lists the defects of a stream. As for the official OpenAI SDK, a finish reason or `[DONE]` ends a stream, and each chunk may have its own id.
+ * Lists the defects of a stream. Like the official OpenAI SDK, it accepts either a finish reason or `[DONE]` as the end, and allows each
+ * chunk its own id.
  *
- * @param mayEndEarly the release drops the last chunk and `[DONE]` from the streams of this provider (docs/internals/aisbf 12.B 10)
+ * @param mayEndEarly true if this AISBF release is known to drop the end of this provider's streams (docs/internals/aisbf 12.B 10)
  */
 export function streamDefects(body: string, mayEndEarly: boolean): readonly StreamDefect[] {
   const view = readStream(body);
+  // An id that returns after another one shows that two completions are interleaved.
   const idsAlternate = new Set(view.ids).size < view.ids.length;
   return [
     ...(view.malformed === undefined ? [] : (['broken-line'] as const)),

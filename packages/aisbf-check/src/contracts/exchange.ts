@@ -11,11 +11,13 @@ export interface Exchange<Request extends ProbeRequest = HttpRequest> {
   readonly http: HttpResponse | undefined;
   /** The error class, if the request failed without a response. */
   readonly lost: ErrorClass | undefined;
-  /** The start and end are in milliseconds since the run began. */
+  /** When the request started and ended, in milliseconds since the run began. */
   readonly fromMs: number;
   readonly toMs: number;
   readonly tookMs: number;
+  /** The components that the request passed through, such as the balancer and a node. */
   readonly path: readonly Component[];
+  /** The interpretation of the response: who produced it, and what it says. */
   readonly reading: ResponseReading;
 }
 
@@ -25,7 +27,7 @@ export type Responded<Request extends ProbeRequest = HttpRequest> = Exchange<Req
 export const hasResponse = <Request extends ProbeRequest>(exchange: Exchange<Request>): exchange is Responded<Request> =>
   exchange.http !== undefined;
 
-/** Builds an exchange from an observation, the form in which the run record stores it. */
+/** Builds an exchange from an observation, which is a request and its outcome as the run record stores them. */
 export function exchangeOf<Request extends ProbeRequest>(request: Request, observation: Observation): Exchange<Request> {
   const { outcome, atMs, durationMs } = observation;
   const http = httpResponseOf(observation);
@@ -43,11 +45,17 @@ export function exchangeOf<Request extends ProbeRequest>(request: Request, obser
 
 /** Returns the exchanges of the HTTP requests that were actually sent. */
 export const httpExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
-  [...observations].flatMap((observation) =>
-    observation.question.kind === 'http' && observation.outcome.kind !== 'withheld' ? exchangeOf(observation.question, observation) : [],
-  );
+  [...observations].flatMap((observation) => {
+    const { question: request, outcome } = observation;
+    const wasSent = outcome.kind !== 'withheld';
+    return request.kind === 'http' && wasSent ? [exchangeOf(request, observation)] : [];
+  });
 
-/** Whether a gateway deliberately intercepts all these requests: it returns the same status to each, and that is neither 5xx nor 429. */
-export const areInterceptedByGateway = (exchanges: readonly Exchange[]): boolean =>
-  new Set(exchanges.map(({ reading }) => reading.status)).size === 1 &&
-  exchanges.every(({ reading: { isFromGateway, status = 0 } }) => isFromGateway && status < 500 && status !== 429);
+/** Whether a gateway (a balancer or proxy) answers all these requests itself, on purpose: with one status that is neither 5xx nor 429. */
+export function areInterceptedByGateway(exchanges: readonly Exchange[]): boolean {
+  const statuses = new Set(exchanges.map(({ reading }) => reading.status));
+  if (statuses.size !== 1) return false;
+  const [status = 0] = statuses;
+  const isFailureOrRateLimit = status >= 500 || status === 429;
+  return !isFailureOrRateLimit && exchanges.every(({ reading }) => reading.isFromGateway);
+}

@@ -3,12 +3,14 @@ import type { HttpResponse, Observation } from '../model/observation.js';
 import { oncePer } from '../model/once.js';
 import type { ResponseView } from './response-view.js';
 
-function parse(text: string): { readonly json?: unknown } {
+// Helpers for reading the HTTP responses that a run has recorded.
+
+function tryParseBody(text: string): { readonly json?: unknown } {
   try {
     const json = parseJson(text);
     return { json };
   } catch {
-    // A body that is not JSON, or is nested too deeply, is a valid observation. The missing field reports it.
+    // A body that is not JSON, or is nested too deeply, is no error here. Callers see that `json` is absent.
     return {};
   }
 }
@@ -16,14 +18,17 @@ function parse(text: string): { readonly json?: unknown } {
 /** Whether a content type allows JSON: `application/json`, `application/problem+json`, or no content type at all. */
 export const maybeJson = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
 
-/** Returns a response with its body parsed. A body that is incomplete or has another content type is not parsed, even if it looks like JSON. */
+/**
+ * Returns a response with its body parsed as JSON. A body that is incomplete or has another content type is not parsed, even if it looks
+ * like JSON. `oncePer` caches the result for each response.
+ */
 export const responseView: (response: HttpResponse) => ResponseView = oncePer(({ status, headers, body, incomplete }) => {
   const contentType = headers['content-type'] ?? '';
   const shouldParse = incomplete !== true && maybeJson(contentType);
-  return { status, contentType, body, ...(shouldParse ? parse(body) : {}) };
+  return { status, contentType, body, ...(shouldParse ? tryParseBody(body) : {}) };
 });
 
-/** Returns the size of the body as it was received, before it was reduced for the record. */
+/** Returns the size of the body as it was received. If the record keeps only a part of a long body, `whole` has the original size. */
 export const bodyBytes = ({ body, whole }: HttpResponse): number => whole?.bytes ?? Buffer.byteLength(body);
 
 /** Describes a body in a few words, such as `text/html, 1200 bytes`. */
@@ -37,7 +42,7 @@ export function describeResponseBody(response: HttpResponse): string {
   return [...words, size, ...levels, ...(incomplete === true ? ['incomplete'] : [])].join(', ');
 }
 
-/** The HTTP answer of an observation, if it has one. */
+/** Returns the HTTP response of an observation (a recorded request with its outcome), if it has one. */
 export function httpResponseOf(observation: Observation | undefined): HttpResponse | undefined {
   const outcome = observation?.outcome;
   return outcome?.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;

@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
 
+// Recognises inference requests, which are the requests that an AISBF node passes on to an AI provider.
+
 /** The path as a node routes it: without the query, percent-decoded, and without dot segments or extra slashes. */
 export function routedPath(path: string): string {
   const decoded = path
@@ -20,11 +22,15 @@ const PROVIDER_PATH = /^\/api\/(?!subscriptions$)[^/]+$/i;
 /** Whether a POST to this path reaches a provider. A `{{variable}}` in the path counts as one segment of any name. */
 export function isInferencePath(path: string): boolean {
   const routed = routedPath(path);
-  return INFERENCE_SUFFIX.test(routed) || PROVIDER_PATH.test(routed) || (INFERENCE_PREFIX.test(routed) && !CONFIGURATION.test(routed));
+  if (INFERENCE_SUFFIX.test(routed) || PROVIDER_PATH.test(routed)) return true;
+  return INFERENCE_PREFIX.test(routed) && !CONFIGURATION.test(routed);
 }
 
-/** Whether a request reaches a provider. MCP has one path for all tools, so the body tells whether the tool is a chat. */
+/** Whether a request reaches a provider. The Model Context Protocol (MCP) has one path for all tools, so there the body decides. */
 export function isInferenceRequest(method: string, path: string, body = ''): boolean {
   if (method !== 'POST') return false;
-  return isInferencePath(path) || (/^\/mcp(\/|$)/i.test(routedPath(path)) && /"name"\s*:\s*"(user_)?chat_completion"/.test(body));
+  if (isInferencePath(path)) return true;
+  const isMcpPath = /^\/mcp(\/|$)/i.test(routedPath(path));
+  const callsChatTool = (): boolean => /"name"\s*:\s*"(user_)?chat_completion"/.test(body);
+  return isMcpPath && callsChatTool();
 }

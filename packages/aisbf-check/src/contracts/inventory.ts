@@ -1,5 +1,7 @@
 import type { InventoryQuery } from './contract.js';
 
+// Describes AISBF's database in two variants: as released nodes create it, and as AISBF's playbook describes it.
+
 /** The row limit of each query. It is enough for a comparison, and harmless for a production database. */
 const MAX_ROWS = 500;
 
@@ -36,7 +38,7 @@ export const playbookInventory: readonly InventoryQuery[] = [
   { id: 'providers', title: 'providers', sql: 'SELECT name, type, enabled FROM providers' },
 ];
 
-const userConfigColumns = (id: string): readonly string[] => ['id', 'user_id', id, 'config', 'created_at', 'updated_at'];
+const userConfigColumns = (idColumn: string): readonly string[] => ['id', 'user_id', idColumn, 'config', 'created_at', 'updated_at'];
 
 /** The tables that the checks and the API depend on, with all their columns in 0.99.82 to 0.99.92 (docs/internals/aisbf 3.2, 12.A). */
 export const releasedColumns: Readonly<Record<string, readonly string[]>> = {

@@ -1,6 +1,6 @@
 /**
- * The fields that checks read from the items of a node's listings: models, rotation members and autoselect choices (docs/internals/aisbf 1.4).
- * No check reads the other fields, such as descriptions and prices, which make up most of a long listing.
+ * The fields to keep in each list item when a long JSON response is reduced to save memory. Checks read only these fields from a node's
+ * listings of models and routes (docs/internals/aisbf 1.4). The others, such as descriptions and prices, make up most of a long listing.
  */
 export const LISTED_FIELDS: ReadonlySet<string> = new Set([
   'id',
@@ -12,7 +12,7 @@ export const LISTED_FIELDS: ReadonlySet<string> = new Set([
   'provider_id',
   'weight',
   'model_id',
-  // These are the fields of the items in a validation error.
+  // A validation error also holds a list, whose items have these fields.
   'type',
   'loc',
   'msg',

@@ -3,7 +3,10 @@ import type { Member } from './contract.js';
 import { parseModel } from './model-grammar.js';
 import { autoselectsSchema, modelsSchema, providersSchema, rotationsSchema } from './schemas.js';
 
-/** Callers treat an invalid listing as empty. A separate check validates listings against their schemas. */
+// Reads the JSON listings of a node. In AISBF, a rotation spreads requests over its members (models of providers), and an autoselect picks
+// one of its rotations for each request.
+
+/** Returns undefined for an invalid listing, which the functions below treat as empty. A separate check reports invalid listings. */
 const parseListing = <T>(schema: z.ZodType<T>, json: unknown): T | undefined => {
   const parsed = schema.safeParse(json);
   return parsed.success ? parsed.data : undefined;
@@ -34,12 +37,11 @@ export function autoselectsOf(json: unknown): ReadonlyMap<string, { readonly rot
   const listing = parseListing(autoselectsSchema, json) ?? {};
   return new Map(
     Object.entries(listing).map(([id, autoselect]) => {
+      // An empty name parses as undefined.
       const selector = parseModel(autoselect.selection_model ?? '');
       const rotations = autoselect.available_models.map(({ model_id }) => model_id);
-      return [
-        id,
-        selector?.kind === 'provider' ? { rotations, selector: { provider: selector.id, model: selector.model } } : { rotations },
-      ];
+      if (selector?.kind !== 'provider') return [id, { rotations }];
+      return [id, { rotations, selector: { provider: selector.id, model: selector.model } }];
     }),
   );
 }

@@ -18,8 +18,17 @@ import {
 import { failedOver, servedBy } from './served-by.js';
 import { isUseful, textOf } from './useful-completion.js';
 
+// Classifies the response to a chat request. The result is its "meaning" (`ChatMeaning`). In the codes, "upstream" is the provider, and
+// `garbage` is a response that fits no expected format. A rotation is a route that tries several providers, its members, in turn.
+
 /** The kind of route that a chat was sent to. It is needed to tell whether a plain 500 happened before any provider was called. */
 export type ChatRouting = 'direct' | 'rotation' | 'autoselect';
+
+const MAX_DETAIL_LENGTH = 300;
+
+/** The values of `reachedProvider`. "Called" includes the cases in which that is only possible. */
+const PROVIDER_CALLED = true;
+const NO_PROVIDER_CALLED = false;
 
 const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: string, fields: Partial<ChatMeaning> = {}): ChatMeaning => ({
   code,
@@ -28,10 +37,14 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
   ...fields,
 });
 
+/** Classifies a well-formed completion. It is useful if it has text, a tool call, or a stated reason for having neither. */
 const completion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
   isUsefulCompletion
-    ? meaning('completed', true, 'completed', fields)
-    : meaning('upstream-garbled', true, 'the completion has no text, no tool call and no reason for that', { ...fields, isEmpty: true });
+    ? meaning('completed', PROVIDER_CALLED, 'completed', fields)
+    : meaning('upstream-garbled', PROVIDER_CALLED, 'the completion has no text, no tool call and no reason for that', {
+        ...fields,
+        isEmpty: true,
+      });
 
 /** Interprets a response that has one of AISBF's formats. The result is cached, because many test cases read the same response. */
 const meaningOfKnownFormat = oncePer((response: ResponseView): ChatMeaning | undefined =>
@@ -49,10 +62,11 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   const failed = allProvidersFailedSchema.safeParse(response.json);
   if (failed.success) {
     const text = failed.data.choices[0]?.message.content ?? '';
-    // If there was no attempt, every member was already in cooldown and no provider was called.
-    return meaning('all-providers-failed', (failed.data.attempted_count ?? 0) > 0, firstLine(text), {
+    // If there was no attempt, every member was already suspended after earlier failures, and no provider was called.
+    const hasAttempted = (failed.data.attempted_count ?? 0) > 0;
+    return meaning('all-providers-failed', hasAttempted, firstLine(text), {
       completionId: failed.data.id,
-      text: text,
+      text,
       ...parseRotationFailure(text),
     });
   }
@@ -61,7 +75,11 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   if (!chat.success) {
     const issue = chat.error.issues[0];
     const where = issue === undefined || issue.path.length === 0 ? '' : ` at ${issue.path.join('.')}`;
-    return meaning('garbage', true, response.json === undefined ? 'the body is not JSON' : `the body is not a completion${where}`);
+    return meaning(
+      'garbage',
+      PROVIDER_CALLED,
+      response.json === undefined ? 'the body is not JSON' : `the body is not a completion${where}`,
+    );
   }
   const provider = servedBy(response.json);
   const { id, choices, usage } = chat.data;
@@ -90,17 +108,18 @@ function parseRotationFailure(message: string): Pick<ChatMeaning, 'failedProvide
 /** Interprets `{"error": ...}`, which a middleware returns before the request reaches a route. */
 function meaningOfMiddleware(response: ResponseView): ChatMeaning | undefined {
   const refusal = refusalOf(response);
-  if (refusal !== undefined) return meaning('refused', false, refusal, { refusal });
+  if (refusal !== undefined) return meaning('refused', NO_PROVIDER_CALLED, refusal, { refusal });
   if (response.status === 429 && clientRateLimitSchema.safeParse(response.json).success) {
-    return meaning('client-rate-limited', false, 'the node rate-limited the request');
+    return meaning('client-rate-limited', NO_PROVIDER_CALLED, 'the node rate-limited the request');
   }
   const tier = tierErrorSchema.safeParse(response.json);
-  if (tier.success && [402, 403, 429].includes(response.status)) return meaning('tier-blocked', false, tier.data.error);
+  if (tier.success && [402, 403, 429].includes(response.status)) return meaning('tier-blocked', NO_PROVIDER_CALLED, tier.data.error);
   const parsed = errorMessageSchema.safeParse(response.json);
   if (!parsed.success) return undefined;
-  if (response.status === 401 || response.status === 403) return meaning('refused', false, parsed.data.error);
-  if (response.status === 402) return meaning('tier-blocked', false, parsed.data.error);
-  return meaning(response.status >= 500 ? 'internal-error' : 'garbage', response.status >= 500, parsed.data.error);
+  if (response.status === 401 || response.status === 403) return meaning('refused', NO_PROVIDER_CALLED, parsed.data.error);
+  if (response.status === 402) return meaning('tier-blocked', NO_PROVIDER_CALLED, parsed.data.error);
+  const isServerError = response.status >= 500;
+  return meaning(isServerError ? 'internal-error' : 'garbage', isServerError, parsed.data.error);
 }
 
 /** Interprets `{"detail": ...}`, which a route returns. */
@@ -114,7 +133,7 @@ function meaningOfRoute(response: ResponseView): ChatMeaning | undefined {
   }
   const invalid = validationErrorSchema.safeParse(response.json);
   if (response.status === 422 && invalid.success)
-    return meaning('garbage', false, `the node rejected the request as invalid: ${invalid.data.detail[0]?.msg}`);
+    return meaning('garbage', NO_PROVIDER_CALLED, `the node rejected the request as invalid: ${invalid.data.detail[0]?.msg}`);
   return undefined;
 }
 
@@ -122,7 +141,8 @@ function meaningOfRoute(response: ResponseView): ChatMeaning | undefined {
 function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | undefined): ChatMeaning {
   const { status } = response;
   if (status === 500 && response.body.trim() === 'Internal Server Error' && response.contentType.startsWith('text/plain')) {
-    // A direct chat reports provider errors in `detail`, so this error happened before the call. That is not certain for a rotation.
+    // A direct chat (one that names its provider) reports provider errors in `detail`, so this error happened before the provider was
+    // called. That is not certain for a rotation.
     return meaning('internal-error', sent !== 'direct', 'Internal Server Error');
   }
   if ([502, 503, 504].includes(status)) {
@@ -130,29 +150,33 @@ function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | unde
   }
   // A gateway rate-limited the request, or timed out while receiving it.
   if ((status === 429 || status === 408) && isMadeByGateway(response))
-    return meaning('gateway-error', false, `status ${status} from a gateway in front of the node`);
+    return meaning('gateway-error', NO_PROVIDER_CALLED, `status ${status} from a gateway in front of the node`);
   return meaning('garbage', status >= 500, `status ${status} with a body that is not from AISBF`);
 }
 
-/** @param mayEndEarly the release drops the end of this provider's streams, so a stream without an end is complete */
+/**
+ * Classifies a streamed response.
+ * @param mayEndEarly true if this AISBF release drops the end of this provider's streams, so that a stream without an end counts as complete
+ */
 export function meaningOfStream(response: ResponseView, mayEndEarly = false): ChatMeaning {
   const stream = readStream(response.body);
   const fields = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
   if (stream.error !== undefined) {
     // The headers were already sent. Without streaming, the same error text would have come with status 500.
-    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', true, firstLine(stream.error), fields);
+    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', PROVIDER_CALLED, firstLine(stream.error), fields);
   }
   if (stream.id?.startsWith('error-') && stream.text.startsWith('All providers in rotation ')) {
-    return meaning('all-providers-failed', / failed after [1-9]\d* attempts/.test(stream.text), firstLine(stream.text), {
+    const hasAttempted = / failed after [1-9]\d* attempts/.test(stream.text);
+    return meaning('all-providers-failed', hasAttempted, firstLine(stream.text), {
       ...fields,
       ...parseRotationFailure(stream.text),
     });
   }
-  if (response.status !== 200) return meaning('garbage', true, `a stream with status ${response.status}`);
-  if (stream.malformed !== undefined) return meaning('garbage', true, 'a line of the stream is not a valid chunk', fields);
-  if (stream.chunks === 0) return meaning('garbage', true, 'the stream is empty');
-  if (!stream.finished && !mayEndEarly) return meaning('garbage', true, 'the stream stopped before its end', fields);
-  // The reason for a missing text would have been in the chunk that the release drops.
+  if (response.status !== 200) return meaning('garbage', PROVIDER_CALLED, `a stream with status ${response.status}`);
+  if (stream.malformed !== undefined) return meaning('garbage', PROVIDER_CALLED, 'a line of the stream is not a valid chunk', fields);
+  if (stream.chunks === 0) return meaning('garbage', PROVIDER_CALLED, 'the stream is empty');
+  if (!stream.finished && !mayEndEarly) return meaning('garbage', PROVIDER_CALLED, 'the stream stopped before its end', fields);
+  // A stream without its end counts as useful, because the dropped last chunk may have held the reason why there is no text.
   return completion(stream.isUseful || !stream.finished, {
     ...fields,
     ...(stream.provider !== undefined && { servedBy: stream.provider, failedOver: true as const }),
@@ -160,4 +184,4 @@ export function meaningOfStream(response: ResponseView, mayEndEarly = false): Ch
   });
 }
 
-const firstLine = (text: string): string => shortened(text.split('\n', 1)[0] ?? '', 300);
+const firstLine = (text: string): string => shortened(text.split('\n', 1)[0] ?? '', MAX_DETAIL_LENGTH);

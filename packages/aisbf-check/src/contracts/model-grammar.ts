@@ -1,6 +1,9 @@
 import type { ModelRef } from './contract.js';
 
-/** Kinds that may be written with either separator, and the plural forms that released nodes accept as well. */
+/**
+ * Maps each prefix of a model name, such as `rotation` in `rotation/quick`, to the kind of AISBF route that it selects.
+ * Released nodes also accept the two plural forms.
+ */
 const KINDS = {
   rotation: 'rotation',
   rotations: 'rotation',
@@ -22,9 +25,9 @@ const isKind = (word: string): word is keyof typeof KINDS => Object.hasOwn(KINDS
 export function parseModel(text: string): ModelRef | undefined {
   const separator = /[:/]/.exec(text)?.index;
   if (separator === undefined || /\s/.test(text)) return undefined;
-  const head = text.slice(0, separator);
+  const prefix = text.slice(0, separator);
   const rest = text.slice(separator + 1);
-  if (isKind(head)) return rest === '' ? undefined : { kind: KINDS[head], id: rest };
+  if (isKind(prefix)) return rest === '' ? undefined : { kind: KINDS[prefix], id: rest };
   const slash = text.indexOf('/');
   if (slash <= 0 || slash === text.length - 1) return undefined;
   return { kind: 'provider', id: text.slice(0, slash), model: text.slice(slash + 1) };

@@ -2,35 +2,49 @@ import type { ModelRef } from './contract.js';
 import { routedPath } from './inference-paths.js';
 import type { QuirkId } from './quirks.js';
 
-const BROKEN_ENDPOINTS: readonly (readonly [path: RegExp, quirk: QuirkId])[] = [
-  [/\/(embeddings|audio\/speech|images\/generations)$/, 'embeddings-fail'],
-  [/(?<!\/chat)\/completions$/, 'completions-fail'],
-  [/\/audio\/transcriptions$/, 'transcriptions-fail'],
+// Describes the inference paths of a node, which are the paths whose requests it passes on to an AI provider.
+
+/** The endpoints that are broken in some AISBF releases, each with the id of that known bug (quirk). */
+const BROKEN_ENDPOINTS: readonly { readonly pattern: RegExp; readonly quirk: QuirkId }[] = [
+  { pattern: /\/(embeddings|audio\/speech|images\/generations)$/, quirk: 'embeddings-fail' },
+  { pattern: /(?<!\/chat)\/completions$/, quirk: 'completions-fail' },
+  { pattern: /\/audio\/transcriptions$/, quirk: 'transcriptions-fail' },
 ];
+
+/** `/api/PROVIDER` is a chat path too. */
+const PROVIDER_CHAT_PATH = /^\/api\/(?!embeddings$|completions$)[^/]+$/;
+/** Captures NAME in `/api/NAME` and `/api/NAME/chat/completions`. */
+const NAME_IN_PATH = /^\/api\/(?!v1\/|u\/)([^/]+)(?:\/chat\/completions)?$/;
 
 const isUserPath = (routed: string): boolean => routed.startsWith('/api/u/');
 
-/** Returns the quirk of the releases on which a POST to this path always returns 500 (docs/internals/aisbf 1.8). */
+/** Returns the quirk that makes every POST to this path return 500 in the releases that have it, or undefined (docs/internals/aisbf 1.8). */
 export function quirkThatBreaks(path: string): QuirkId | undefined {
   const routed = routedPath(path);
-  return isUserPath(routed) ? undefined : BROKEN_ENDPOINTS.find(([paths]) => paths.test(routed))?.[1];
+  return isUserPath(routed) ? undefined : BROKEN_ENDPOINTS.find(({ pattern }) => pattern.test(routed))?.quirk;
 }
 
 /**
- * How a node serves an inference path. It counts the failures of a `chat` and of a `handled` request towards the cooldown of the provider.
- * It passes a `proxied` request on as it is, and counts nothing.
+ * Returns how a node serves an inference path:
+ * - `chat`: a chat. The node counts its failures, and suspends a provider that fails too often.
+ * - `handled`: another request that the node processes itself. Its failures count in the same way.
+ * - `proxied`: the node passes the request on unchanged, and counts nothing.
  */
 export function inferenceKindAt(path: string): 'chat' | 'handled' | 'proxied' {
   const routed = routedPath(path);
-  if (routed.endsWith('/chat/completions') || /^\/api\/(?!embeddings$|completions$)[^/]+$/.test(routed)) return 'chat';
+  if (routed.endsWith('/chat/completions') || PROVIDER_CHAT_PATH.test(routed)) return 'chat';
   return routed.startsWith('/mcp') || quirkThatBreaks(routed) !== undefined ? 'handled' : 'proxied';
 }
 
-/** Returns the route of a chat whose path says what kind of name `model` is, or which provider is meant (docs/internals/aisbf 1.5). */
+/**
+ * Resolves the `model` of a chat whose path says how to read it (docs/internals/aisbf 1.5). For example, under `/api/rotations` it is the
+ * id of a rotation, and under `/api/alpha` it is a model of the provider `alpha`. Returns undefined for any other path.
+ */
 export function modelInPath(path: string, model: string): ModelRef | undefined {
-  const [, name] = /^\/api\/(?!v1\/|u\/)([^/]+)(?:\/chat\/completions)?$/.exec(routedPath(path)) ?? [];
+  const [, name] = NAME_IN_PATH.exec(routedPath(path)) ?? [];
   if (name === undefined || inferenceKindAt(path) !== 'chat') return undefined;
   if (name === 'rotations') return { kind: 'rotation', id: model };
   if (name === 'autoselect' || name === 'autoselections') return { kind: 'autoselect', id: model };
-  return { kind: 'provider', id: name, model: model.slice(model.indexOf('/') + 1) };
+  const withoutProviderPrefix = model.slice(model.indexOf('/') + 1);
+  return { kind: 'provider', id: name, model: withoutProviderPrefix };
 }

@@ -1,5 +1,7 @@
 import type { Contract } from './contract.js';
 
+// Says which types of provider are affected by the quirks (known bugs) of an AISBF release.
+
 type Quirks = Pick<Contract, 'quirks'>;
 
 /** These types are presets of the type `openai` and share its code (aisbf/providers/preconfigured_openai.py of 0.99.87). */
@@ -14,9 +16,10 @@ const OPENAI_PRESETS = `
   .trim()
   .split(/\s+/);
 
+/** With the quirk `openai-type-fails`, a chat over one of these types raises a Python NameError in the node. */
 const TYPES_WITH_NAME_ERROR: ReadonlySet<string> = new Set(['openai', 'anthropic', ...OPENAI_PRESETS]);
 
-/** Streams of these types were measured to keep their end. Those of the type `google` have neither a finish reason nor `[DONE]`. */
+/** Only the streams of these types were measured to arrive with their last chunk and `[DONE]`. */
 const TYPES_WITH_WHOLE_STREAMS: ReadonlySet<string> = new Set(['kilo', 'kilocode']);
 
 /** True if the release returns 500 for every chat over this provider type, before it calls the provider (docs/internals/aisbf 12.B 1). */
@@ -24,8 +27,8 @@ export const failsEveryChat = ({ quirks }: Quirks, type: string): boolean =>
   quirks.has('openai-type-fails') && TYPES_WITH_NAME_ERROR.has(type);
 
 /**
- * True if a stream fails and puts the provider into cooldown on all nodes (docs/internals/aisbf 12.B 10).
- * @param type empty if it is unknown; the provider may then be an Ollama provider
+ * True if a streamed chat fails, and thereby makes all nodes suspend the provider for a while (docs/internals/aisbf 12.B 10).
+ * @param type the provider's type, or `''` if it is unknown; an unknown provider may be an Ollama provider, so it counts as one
  */
 export const isHarmedByStreams = ({ quirks }: Quirks, type: string): boolean =>
   quirks.has('ollama-streams-harm') && (type === 'ollama' || type === '');

@@ -6,7 +6,7 @@ export const AS_DESIGNED = 'as-designed';
 /** A known deviation of an AISBF release from its intended behaviour. */
 interface Quirk {
   readonly title: string;
-  /** Where it was measured, in `docs/internals/aisbf`. */
+  /** The section of the notes in `docs/internals/aisbf` that records its measurement. */
   readonly citation: string;
 }
 
@@ -37,13 +37,16 @@ export const QUIRKS = {
 
 export type QuirkId = keyof typeof QUIRKS;
 
-/** A quirk of one cluster and not of its release: `/health` needs no token although authentication is enabled. Records list it among the quirks. */
+/**
+ * A quirk of one cluster and not of its release: `/health` needs no token although authentication is enabled.
+ * A run record stores this id in the same list as the quirks of the release.
+ */
 export const HEALTH_OPEN = 'health-open';
 export type ClusterQuirk = typeof HEALTH_OPEN;
 
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 
-/** The fields of a release file that the contract needs. */
+/** The fields of a file in `releases/` that are read here. */
 interface ReleaseQuirks {
   readonly release: string;
   readonly quirks: readonly string[];

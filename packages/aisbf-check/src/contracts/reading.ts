@@ -9,7 +9,7 @@ import { refusalOf } from './refusals.js';
 import { responseMessageOf } from './response-message.js';
 import { mysqlErrorNumberIn } from './store-errors.js';
 
-/** The interpretation of a response: which component produced it, and what it says. */
+/** A "reading" is the interpretation of a response: which component produced it (its author), and what it says. */
 export interface ResponseReading {
   readonly author: Author;
   /** The author is the balancer or a proxy. */
@@ -20,12 +20,13 @@ export interface ResponseReading {
   readonly words: string;
   /** MySQL's error number, whether it came directly or through a node. */
   readonly errorNumber: number | undefined;
-  /** How a node rejected the caller. */
+  /** Why a node rejected the caller, such as an unknown token. */
   readonly refusal: Refusal | undefined;
-  /** What it means as the response to a chat. */
+  /** The classification of the response as the result of a chat: whether it completed, and if not, why. */
   readonly meaning: ChatMeaning;
 }
 
+/** "Other inference" is a request to a provider that is not a chat, such as one for embeddings. Any 2xx response to it is a success. */
 const OTHER_INFERENCE_SUCCEEDED: ChatMeaning = { code: 'completed', reachedProvider: true, detail: 'completed' };
 
 /** Computes each field on demand, because a large run has tens of thousands of responses and most callers need only one field. */
@@ -64,16 +65,19 @@ class HttpReading implements ResponseReading {
 
   get meaning(): ChatMeaning {
     const response = responseView(this.#http);
-    const isOtherInference = this.#request.kind === 'http' && this.#request.chat?.isOtherInference === true;
-    if (isOtherInference && response.status >= 200 && response.status < 300) return OTHER_INFERENCE_SUCCEEDED;
-    const mayEndEarly = this.#request.kind === 'http' && this.#request.chat?.mayEndEarly === true && this.#http.incomplete !== true;
-    return mayEndEarly && response.contentType.startsWith('text/event-stream') ? meaningOfStream(response, true) : meaningOf(response);
+    const chat = this.#request.kind === 'http' ? this.#request.chat : undefined;
+    const isSuccess = response.status >= 200 && response.status < 300;
+    if (chat?.isOtherInference === true && isSuccess) return OTHER_INFERENCE_SUCCEEDED;
+    // Some releases drop the end of a provider's streams. That is tolerated only if the HTTP body itself arrived in full.
+    const mayEndEarly = chat?.mayEndEarly === true && this.#http.incomplete !== true;
+    const isStream = response.contentType.startsWith('text/event-stream');
+    return mayEndEarly && isStream ? meaningOfStream(response, mayEndEarly) : meaningOf(response);
   }
 }
 
 const NO_CHAT: ChatMeaning = { code: 'garbage', reachedProvider: false, detail: 'no HTTP response' };
 
-const withoutHttp = (author: Author, words = '', errorNumber?: number): ResponseReading => ({
+const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): ResponseReading => ({
   author,
   isFromGateway: false,
   status: undefined,
@@ -83,11 +87,12 @@ const withoutHttp = (author: Author, words = '', errorNumber?: number): Response
   meaning: NO_CHAT,
 });
 
-/** Interprets a response from a node, the balancer or a store. Runner, checks and diagnosis all use this, so that they agree. */
+/** Interprets a response from a node, the balancer or a store (MySQL or Redis). Runner, checks and diagnosis all use this, so that they agree. */
 export function readResponse(request: ProbeRequest, outcome: Outcome): ResponseReading {
-  if (outcome.kind === 'withheld') return withoutHttp('driver', outcome.detail);
-  if (outcome.kind === 'unanswered') return withoutHttp(authorOfFailure(outcome), outcome.message, outcome.errorNumber);
+  // A `withheld` request was never sent, and an `unanswered` one failed. The author `driver` is our own client.
+  if (outcome.kind === 'withheld') return readingWithoutHttp('driver', outcome.detail);
+  if (outcome.kind === 'unanswered') return readingWithoutHttp(authorOfFailure(outcome), outcome.message, outcome.errorNumber);
   const { answer } = outcome;
   if (answer.kind === 'http') return new HttpReading(request, answer);
-  return withoutHttp(answer.kind === 'sql' || answer.kind === 'redis' ? 'store' : 'unknown');
+  return readingWithoutHttp(answer.kind === 'sql' || answer.kind === 'redis' ? 'store' : 'unknown');
 }

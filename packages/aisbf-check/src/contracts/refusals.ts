@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Refusal } from '../model/refusal.js';
 import type { ResponseView } from './response-view.js';
 
+/** The response by which one kind of rejection (`refusal`) is recognised: its status, and the text in one field of its JSON body. */
 interface Wording {
   readonly refusal: Refusal;
   readonly status: number;
@@ -32,4 +33,8 @@ export function refusalOf(response: ResponseView): Refusal | undefined {
 }
 
 /** Returns the node's error text for a rejection, in quotes. */
-export const refusalText = (refusal: Refusal): string => `"${WORDINGS.find((one) => one.refusal === refusal)?.text.replace(/\.$/, '')}"`;
+export function refusalText(refusal: Refusal): string {
+  const wording = WORDINGS.find((candidate) => candidate.refusal === refusal);
+  const withoutFullStop = wording?.text.replace(/\.$/, '');
+  return `"${withoutFullStop}"`;
+}

@@ -30,22 +30,24 @@ export interface Variant {
  */
 export function contractFor(id: ContractId, release?: string, { openHealth = false }: Variant = {}): Contract {
   const effectiveRelease = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
-  const isNewer = isBefore(NEWEST_RELEASE, effectiveRelease);
-  const health = id === 'playbook' || openHealth ? 'open' : 'guarded';
+  const isNewerThanKnown = isBefore(NEWEST_RELEASE, effectiveRelease);
+  const isHealthOpen = id === 'playbook' || openHealth;
   const quirks: Contract['quirks'] = new Set([
     ...quirksOf(effectiveRelease),
     ...(id !== 'playbook' && openHealth ? ([HEALTH_OPEN] as const) : []),
   ]);
-  // A release newer than the known ones may have fixed these routes, so they are tried.
-  const isBroken = (model: ModelRef): boolean => !isNewer && isBrokenByQuirk(model, quirks);
+  // Some releases fail on user-defined models. A release newer than the known ones may have fixed that, so there they are tried.
+  const isBroken = (model: ModelRef): boolean => !isNewerThanKnown && isBrokenByQuirk(model, quirks);
+  // The playbook writes a model name as `rotation:quick`, and released nodes expect `rotation/quick`.
   const separator = id === 'playbook' ? ':' : '/';
   const target: Contract['chatTarget'] = (model, identity) => chatTarget(model, identity, separator);
   return {
     id,
     release: effectiveRelease,
     quirks,
-    endpoints: health === 'open' ? playbookEndpoints : releasedEndpoints,
-    tokenProbe: health === 'open' ? 'version' : 'health',
+    // The two sets of endpoints differ only in whether `/health` needs a token.
+    endpoints: isHealthOpen ? playbookEndpoints : releasedEndpoints,
+    tokenProbe: isHealthOpen ? 'version' : 'health',
     userProbe,
     access: releasedAccess,
     dashboard: releasedDashboard,
@@ -63,6 +65,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     defaultCachePrefix: 'aisbf:',
     defaultResponsePrefix: 'aisbf:response:',
     inventoryQueries: id === 'playbook' ? playbookInventory : releasedInventory,
+    // This table identifies a MySQL schema as AISBF's.
     markTable: 'account_tiers',
     requiredColumns: id === 'playbook' ? playbookColumns : releasedColumns,
     rotationsOf,

@@ -3,10 +3,10 @@ import type { HttpResponse } from '../model/observation.js';
 import { shortened } from '../model/shortened.js';
 import { responseView } from './http-response.js';
 
-/** A long error is shortened to this many characters from its beginning and its end. */
+/** A long message keeps this many characters of its beginning and of its end. The middle is left out. */
 const HEAD_LENGTH = 300;
 const TAIL_LENGTH = 200;
-/** Only this much of a body is read. It is more than the markup before the first text of any page. */
+/** Only this many characters of a body are read. That is enough to get past the markup at the start of any page. */
 const MAX_READ_LENGTH = 200_000;
 
 /** Extracts the message of a JSON error. Nodes put it in `detail` or `error`, and providers in `error.message`. */
@@ -19,7 +19,8 @@ const jsonError = z.union([
 /** Returns the message of a response on one line: the title of a page, the text of a JSON error, or the body without markup. */
 export function responseMessageOf(http: HttpResponse): string {
   const [, title] = /<title>([^<]+)<\/title>/i.exec(http.body) ?? [];
-  const text = title ?? jsonError.safeParse(responseView(http).json).data ?? http.body.slice(0, MAX_READ_LENGTH).replace(/<[^<>]*>/g, ' ');
+  const bodyWithoutTags = (): string => http.body.slice(0, MAX_READ_LENGTH).replace(/<[^<>]*>/g, ' ');
+  const text = title ?? jsonError.safeParse(responseView(http).json).data ?? bodyWithoutTags();
   const line = text.slice(0, MAX_READ_LENGTH).replace(/\s+/g, ' ').trim();
   return shortened(line, HEAD_LENGTH + TAIL_LENGTH, HEAD_LENGTH);
 }

@@ -1,4 +1,4 @@
-/** An HTTP response, reduced to the fields that a contract evaluates. */
+/** An HTTP response, reduced to the fields that are compared with the expected behaviour of an AISBF node. */
 export interface ResponseView {
   readonly status: number;
   readonly contentType: string;

@@ -3,6 +3,7 @@ import { z } from 'zod';
 /*
  * The schemas of a node's responses. They are strict about the fields that checks evaluate, and allow other fields, because releases add some.
  * Measured on 0.99.87; docs/internals/aisbf 1.3 (status), 1.4 (listings), 1.6 (chat and its errors), 1.7 (all providers failed).
+ * Rotations and autoselects are AISBF's two ways to route a request to one of several models.
  */
 
 const name = z.string().min(1);
@@ -48,7 +49,7 @@ export const autoselectsSchema = z.record(
 
 const amount = z.number().nonnegative();
 
-/** Some providers count in fractions, and some leave a count out. */
+/** The token counts of a completion. Some providers report fractions, and some leave a count out. */
 export const usageSchema = z.looseObject({
   prompt_tokens: amount.nullish(),
   completion_tokens: amount.nullish(),
@@ -92,7 +93,7 @@ export const chunkSchema = z.looseObject({
   usage: usageSchema.nullish(),
 });
 
-/** The response of a rotation whose members all failed. It looks like a completion, and has status 429 (200 with `notifyerrors`). */
+/** The response of a rotation whose providers all failed. It looks like a completion. Its status is 429, or 200 with the setting `notifyerrors`. */
 export const allProvidersFailedSchema = z.looseObject({
   id: name,
   object: z.literal('chat.completion'),
@@ -103,10 +104,10 @@ export const allProvidersFailedSchema = z.looseObject({
   error_details: z.array(z.string()),
 });
 
-/** Errors made by routes. */
+/** An error from one of the node's request handlers. */
 export const errorDetailSchema = z.looseObject({ detail: name });
 
-/** Errors made by middlewares: refusals, rate limits, tiers. */
+/** An error from one of the node's middlewares: a rejected token, a rate limit, or a limit of the user's account tier. */
 export const errorMessageSchema = z.looseObject({ error: name });
 
 export const clientRateLimitSchema = z.looseObject({ error: z.literal('Too many requests'), retry_after: z.number() });
@@ -120,7 +121,7 @@ export const validationErrorSchema = z.looseObject({
   detail: z.array(z.looseObject({ type: name, loc: z.array(z.union([z.string(), z.number()])), msg: name })).min(1),
 });
 
-/** The schema names that an expectation of a route may use. */
+/** The names that a cluster file may give under `routes[].expect.schema`, to say which schema the response is judged by. */
 export const judgedSchemaNames = [
   'chat',
   'all-providers-failed',

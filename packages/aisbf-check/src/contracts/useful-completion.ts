@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Content } from './schemas.js';
 
+// Decides whether a chat completion has real content, or is an empty reply that only looks like a success.
+
 /** Every chat asks for at most this many tokens: enough for a short sentence. The number is part of the response cache's key. */
 export const MAX_TOKENS = 64;
 
@@ -31,7 +33,10 @@ const hasValue = (value: unknown): boolean =>
 
 const hasPartsBesideText = (content: Content): boolean => Array.isArray(content) && content.some(({ type }) => (type ?? 'text') !== 'text');
 
-/** AISBF reports `stop` for some provider types whatever happened, so only the usage shows that a model spent its tokens on thinking. */
+/**
+ * Whether the usage shows that the model spent its tokens on reasoning: it reached the limit, or it reports reasoning tokens.
+ * The finish reason cannot show that, because AISBF always reports `stop` for some provider types.
+ */
 const spentTokensOnThinking = (usage: Usage | null | undefined): boolean =>
   (usage?.completion_tokens ?? 0) >= MAX_TOKENS || reasoningUsage.safeParse(usage).success;
 

@@ -13,9 +13,11 @@ export { readableCaseId } from '../../report/specs/readable-id.js';
 export { type Style, styleOf, takesColor } from '../../report/style.js';
 export { terminalText } from '../../report/terminal-text.js';
 export { plural } from '../../report/words.js';
+// A `Complaint` is one line of the output of the command `doctor`.
 export type { Complaint } from '../doctor/complaint.js';
 export { proxyOption } from '../options/proxy-option.js';
 export {
+  // `allowances` parses the value of `--allow`, and `list` parses any comma-separated option value.
   allowances,
   list,
   type RunCommandOptions,

@@ -1,4 +1,7 @@
-/** The entry point `aisbf-check`: the library for running checks and writing custom ones. Aliases such as `Cell` keep older names working. */
+/**
+ * The entry point `aisbf-check`: the library for running checks and writing custom ones.
+ * An export of the form `TestCase as Cell` is an alias, which keeps the name from an earlier release working.
+ */
 
 export type { CheckContext, Cost } from '../../checks/core/check.js';
 export type { Judging, Responses } from '../../checks/core/judging.js';
@@ -39,5 +42,7 @@ export type { CheckSummary, Document } from '../../report/document.js';
 export { documentSchema } from '../../report/document-schema.js';
 export { renderJUnit } from '../../report/junit.js';
 export { renderTerminal, type TerminalOptions } from '../../report/terminal.js';
+// `assess` evaluates a run record. `assessOnItsDay` does so with the waivers that were valid when the run started.
 export { type Assessment, type AssessOptions, assess, assessOnItsDay } from '../../run/assess.js';
+// `subjectOf` loads what a run needs: the cluster and its checks.
 export { type RunChecksOptions, type RunChecksResult, runChecks, subjectOf } from '../../run/run-checks.js';

@@ -1,14 +1,18 @@
 /** The entry point `aisbf-check/runs`, for packages that make, read and compare runs. */
 
+// `touchesAny` tells whether a change of the cluster concerns one of the components that a finding blames.
 export { changesBetween, touchesAny } from '../../changes/changes-between.js';
 export { type ClusterState, stateOf as clusterStateOf, updatedState } from '../../changes/state.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-file/addresses.js';
+// `sharedLeaves` returns the schemas of single values, such as tokens, that other YAML files share with the cluster file.
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../../cluster-file/configuration-file.js';
 export { readConfigurationText, readTokenText } from '../../cluster-file/read-text.js';
+// `saidProxy` parses the value of `--proxy`.
 export { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../../cluster-file/without-secrets.js';
 export { titleForAll, titleValues } from '../../compat/title-for-all.js';
 export { parseModel } from '../../contracts/model-grammar.js';
+// `checksThatShow` returns the fewest checks that reproduce a finding, and `locate` finds the causes that explain failed requests.
 export { checksThatShow } from '../../diagnose/diagnose.js';
 export { locate } from '../../diagnose/locate/locate.js';
 export { notifySecrets, secretsOf } from '../../probe/transports/tokens.js';
@@ -36,10 +40,12 @@ export {
 export { plainTable } from '../../report/plain-table.js';
 export { wrap } from '../../report/wrap.js';
 export { plannedTimeout } from '../cluster-run/run-command.js';
+// `narrowedBy` returns the selection of a partial run, in the form that a run record stores.
 export { narrowedBy, select } from '../cluster-run/select.js';
 export { compareRuns } from '../compare/compare-runs.js';
 export { diagnose } from '../diagnose/command.js';
 export { mapTexts } from '../export/map-texts.js';
+// `checksHere` and `clusterHere` load the checks and the cluster's addresses from the local cluster file, if there is one.
 export { checksHere } from '../inputs/local-checks.js';
 export { clusterHere } from '../inputs/local-cluster.js';
 export { readNamedRecord } from '../inputs/named-record.js';

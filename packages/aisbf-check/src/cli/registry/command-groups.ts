@@ -13,8 +13,10 @@ export const OTHER_COMMANDS = 'Commands for reference:';
 
 /** Sorts the commands for `--help`, and assigns each one its heading. */
 export function groupCommands(commands: readonly Command[]): readonly Command[] {
-  const listed = Object.entries(GROUPS).flatMap(([heading, names]) =>
-    names.flatMap((name) => commands.find((command) => command.name() === name)?.helpGroup(heading) ?? []),
-  );
-  return [...listed, ...commands.filter((command) => !listed.includes(command))];
+  const commandNamed = (name: string): Command | undefined => commands.find((command) => command.name() === name);
+  const grouped = Object.entries(GROUPS)
+    .flatMap(([heading, names]) => names.map((name) => commandNamed(name)?.helpGroup(heading)))
+    .filter((command) => command !== undefined);
+  const ungrouped = commands.filter((command) => !grouped.includes(command));
+  return [...grouped, ...ungrouped];
 }

@@ -4,7 +4,10 @@ import { packageInfo } from '../../model/package-info.js';
 import type { CommandPackage } from './command-kit.js';
 import { NotInstalled, resolveFrom } from './not-installed.js';
 
-/** The optional packages that add commands. The descriptions are repeated here so that `--help` does not load the packages. */
+/**
+ * The optional packages that add commands: package name, then command name, then the command's description.
+ * The descriptions are copied from the packages, so that `--help` does not have to load them.
+ */
 const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'aisbf-check-lab': {
     lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
@@ -30,15 +33,15 @@ const isCommandPackage = (module: unknown): module is CommandPackage =>
 
 /**
  * Loads the package that provides a command. It is resolved from this package first, then from the project in `cwd`.
- * @param wantedBy the command that the error message names
+ * @param commandInError the command to name in the error message if the package is missing
  * @returns undefined if no optional package provides the command
  * @throws {NotInstalled} if the package is missing
  */
-export async function loadCommandPackage(command: string, cwd: string, wantedBy = command): Promise<CommandPackage | undefined> {
-  const name = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command))?.[0];
+export async function loadCommandPackage(command: string, cwd: string, commandInError = command): Promise<CommandPackage | undefined> {
+  const [name] = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command)) ?? [];
   if (name === undefined) return undefined;
   const file = resolveFrom(`${name}/commands`, [import.meta.url, pathToFileURL(join(cwd, 'package.json')).href]);
-  if (file === undefined) throw new NotInstalled(wantedBy, { [name]: packageInfo().version });
+  if (file === undefined) throw new NotInstalled(commandInError, { [name]: packageInfo().version });
   const module: unknown = await import(pathToFileURL(file).href);
   if (isCommandPackage(module)) return module;
   throw new Error(`Failed to load ${name}: ${file} has other exports. Please install it in the version of aisbf-check.`);

@@ -7,26 +7,26 @@ const OWN_PACKAGES: readonly string[] = ['aisbf-check', 'aisbf-check-lab', 'aisb
 
 /** Returns the instruction for installing packages, each given as `NAME` or `NAME@VERSION`. */
 export function installCommand(packages: readonly string[]): string {
-  const includesOwn = packages.some((spec) => OWN_PACKAGES.includes(spec.replace(/@.*/, '')));
+  const includesOwn = packages.some((nameAndVersion) => OWN_PACKAGES.includes(nameAndVersion.replace(/@.*/, '')));
   return includesOwn
     ? 'npm run pack in a clone of aisbf-check, then the install command that it prints'
     : `npm install --save-dev ${packages.join(' ')}`;
 }
 
-/** A command needs optional packages that are not installed. */
+/** The error for a command that needs optional packages which are not installed. */
 export class NotInstalled extends Error {
   override readonly name = 'NotInstalled';
   readonly exitCode = EXIT.crash;
-  /** The command that installs them. */
+  /** The command that installs the missing packages. */
   readonly install: string;
 
   /**
    * @param packages the missing packages, with their supported versions
-   * @param beside other packages that must be installed with them, so that they can be resolved
+   * @param companions other packages that must be installed together with the missing ones, so that imports between them resolve
    */
-  constructor(command: string, packages: Readonly<Record<string, string>>, beside: Readonly<Record<string, string>> = {}) {
+  constructor(command: string, packages: Readonly<Record<string, string>>, companions: Readonly<Record<string, string>> = {}) {
     const names = Object.keys(packages);
-    const all = Object.entries({ ...packages, ...beside }).map(([name, version]) => `${name}@${version}`);
+    const all = Object.entries({ ...packages, ...companions }).map(([name, version]) => `${name}@${version}`);
     const install = installCommand(all);
     super(`Failed to run ${command}: ${inFull(names)} ${names.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`);
     this.install = install;

@@ -10,14 +10,15 @@ export interface ReplayedCase {
 }
 
 /**
- * Compares a failed test case with its replay.
+ * Compares a failed test case with its replay. The `verdict` of a test case is its result: a status, a code for the kind of failure,
+ * and a reason.
  *
- * @param now the replayed test case, or undefined if the cluster file or this version of aisbf-check no longer has it
+ * @param replay the replayed test case, or undefined if the cluster file or this version of aisbf-check no longer has it
  */
-export function replayedCase({ id, verdict: before }: JudgedCase, now: JudgedCase | undefined): ReplayedCase {
-  if (now === undefined)
+export function replayedCase({ id, verdict: before }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
+  if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'there is no such test case any more: compare the cluster file with that of the record' };
-  const { status, code, reason } = now.verdict;
+  const { status, code, reason } = replay.verdict;
   if (status === 'pass') return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };
   if (code === before.code) return { id, outcome: 'still-fails', why: reason };

@@ -18,17 +18,23 @@ import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 
+// Implements the command `replay`, which runs the failed test cases of a stored run again.
+
 const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
   'still-fails': 'STILL FAILS',
   different: 'DIFFERENT',
   'cannot-replay': 'CANNOT REPLAY',
 };
-const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((word) => word.length)) + 2;
+const COLUMN_GAP = 2;
+const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => label.length)) + COLUMN_GAP;
 
 /** Renders one line for each test case, then the number of fixed ones. The text ends with a newline. */
 export function replayText(cases: readonly ReplayedCase[]): string {
-  const lines = cases.map(({ id, outcome, why }) => `${OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH)}${id}${why === '' ? '' : `  ${why}`}`);
+  const lines = cases.map(({ id, outcome, why }) => {
+    const label = OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH);
+    return why === '' ? `${label}${id}` : `${label}${id}  ${why}`;
+  });
   const fixed = cases.filter(({ outcome }) => outcome === 'fixed').length;
   return `${[...lines, '', `${fixed} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
 }
@@ -40,20 +46,21 @@ export interface ReplayOptions {
   readonly testCase?: readonly string[];
   readonly node?: readonly string[];
   readonly via?: 'direct' | 'balancer';
+  /** The name of the location from which the recorded run was made. */
   readonly vantage?: string;
   readonly record?: string;
   readonly otherCluster?: true;
   readonly json?: true;
 }
 
-/** Applies the filter options. A test case that has a node but no `entry` counts as `direct` for `--via`. */
-function isWanted({ id, cell }: JudgedCase, { testCase, node, via }: ReplayOptions): boolean {
-  const entry = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
-  return (
-    (testCase?.includes(id) ?? true) &&
-    (node === undefined || (cell.node !== undefined && node.includes(cell.node))) &&
-    (via === undefined || entry === via)
-  );
+/** Whether a test case passes the filters `--test-case`, `--node` and `--via`. */
+function isWanted({ id, cell: testCase }: JudgedCase, options: ReplayOptions): boolean {
+  // `entry` says whether the requests go to a node directly or through the balancer. A test case with only a node counts as direct.
+  const via = testCase.entry ?? (testCase.node === undefined ? undefined : 'direct');
+  const matchesId = options.testCase === undefined || options.testCase.includes(id);
+  const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === testCase.node);
+  const matchesVia = options.via === undefined || options.via === via;
+  return matchesId && matchesNode && matchesVia;
 }
 
 /** Returns the cluster file of the recorded run, if it exists on this machine and `AISBF_CHECK_CLUSTER` is not set. */
@@ -68,10 +75,10 @@ function recordedClusterFile({ started: { cluster } }: RunRecord, { env, cwd }: 
  */
 function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
   const runs = record.merged?.by === 'vantage' ? record.merged.parts : [record];
-  const names = runs.flatMap(({ started }) => started.vantage ?? []);
-  const selected =
-    runs.find(({ started }) => started.vantage === vantage) ?? (runs.length === 1 && vantage === undefined ? record : undefined);
+  const names = runs.map(({ started }) => started.vantage).filter((name) => name !== undefined);
+  const selected = runs.find(({ started }) => started.vantage === vantage);
   if (selected !== undefined) return selected;
+  if (runs.length === 1 && vantage === undefined) return record;
   const reason =
     names.length === 0
       ? 'it names no vantage point. Please omit --vantage'
@@ -101,14 +108,16 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
 /** Runs the failed test cases of a stored run again, and prints for each one whether it is fixed. Exits 0 only if all are. */
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
+  // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({
     cluster: options.cluster ?? recordedClusterFile(record, io),
     allow: options.allow,
     env: io.env,
   });
   assertSameCluster(record, cluster, options);
-  const { view } = assess(record, checks, { now: io.now() });
-  const failed = view.cells.filter(({ verdict }) => verdict.status === 'fail');
+  // `assess` evaluates the stored record. `cells` are its test cases, and `verdict` is the result of each.
+  const { cells: recordedCases } = assess(record, checks, { now: io.now() }).view;
+  const failed = recordedCases.filter(({ verdict: result }) => result.status === 'fail');
   const wanted = failed.filter((judged) => isWanted(judged, options));
   if (wanted.length === 0) {
     const why = failed.length === 0 ? 'none failed in it' : 'none of those that failed in it is selected';
@@ -121,6 +130,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const { view: replayView } = await runChecks({
     cluster,
     checks: onlyCases(checks, ids),
+    // A replay sends no extra requests to tell possible causes apart.
     disambiguate: false,
     replayOf: basename(path),
     record: newRecordPath === undefined ? undefined : shortPath(newRecordPath, io.cwd),

@@ -1,20 +1,25 @@
 import type { Suspect } from '../../model/finding.js';
 import { briefly } from './suspect-names.js';
 
+/**
+ * One possible explanation of a finding: the components that it blames. A suspect has a kind (`factor`) and a name (`level`), as in
+ * `{ factor: 'node', level: 'aisbf-2' }`.
+ */
 type Alternative = readonly Suspect[];
 
 const isNodeGroup = (suspects: Alternative): boolean => suspects.length > 1 && suspects.every(({ factor }) => factor === 'node');
 
+/** Describes several groups of nodes in one phrase, which names the nodes that are in all of them. */
 function summarizeNodeGroups(groups: readonly Alternative[]): string {
   const [first = []] = groups;
-  const isInEveryGroup = (node: string): boolean => groups.every((group) => group.some(({ level }) => level === node));
-  const shared = first.map(({ level }) => level).filter(isInEveryGroup);
+  const isInEveryGroup = (nodeId: string): boolean => groups.every((group) => group.some(({ level: id }) => id === nodeId));
+  const shared = first.map(({ level: nodeId }) => nodeId).filter(isInEveryGroup);
   return shared.length === 0 ? 'a group of nodes' : `a group of nodes that includes ${briefly(shared)}`;
 }
 
 /**
- * Lists the other sets of suspects that could explain a finding. A list of several node groups would not help the reader, so they are
- * replaced by what they have in common, at the position of the first.
+ * Lists the other possible explanations of a finding, joined with "or". Several groups of nodes would be hard to read, so they are
+ * merged into one phrase.
  */
 export function describeAlternatives(alternatives: readonly Alternative[], format: (suspects: Alternative) => string): string {
   const nodeGroups = alternatives.filter(isNodeGroup);

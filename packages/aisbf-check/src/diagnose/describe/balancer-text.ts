@@ -3,28 +3,43 @@ import { count, map, numberIn } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { evenWaitMs } from '../facts/balancer-errors.js';
 
+// Writes the lines of evidence for findings about the load balancer.
+
+/** Formats a probability (0 to 1) as an upper bound in percent. */
 const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `at most ${(chance * 100).toFixed(2)} %`);
 
-/** States how the failed reads through the balancer compare with those of the nodes, and in which order they came. */
+/**
+ * Compares the failures of read requests through the balancer with those of direct requests to the nodes. It also states whether the
+ * failures came at a regular interval.
+ * @param reads the test case that sent the requests; `count` and `map` read a number and an object from its result data, where `of` is a total
+ */
 export function comparisonOf(reads: JudgedCase): readonly string[] {
-  const [failures, total] = [count(reads, 'failed'), count(reads, 'of')];
-  // The comparison is made with reads, so chats may fail even if it finds nothing.
+  const failures = count(reads, 'failed');
+  const total = count(reads, 'of');
+  // This line says "reads", because chats through the balancer may still fail.
   if (failures === 0) return [`reads pass through the balancer: ${total} of ${total}`];
-  const direct = map(reads, 'direct');
-  const period = map(reads, 'period');
   const lines: string[] = [];
-  if (numberIn(direct, 'of') > 0)
+
+  const direct = map(reads, 'direct');
+  const directTotal = numberIn(direct, 'of');
+  if (directTotal > 0) {
+    lines.push(`${failures} of ${total} requests failed through the balancer, ${numberIn(direct, 'failed')} of ${directTotal} directly`);
+  }
+
+  const period = map(reads, 'period');
+  const interval = numberIn(period, 'every');
+  if (interval > 0) {
+    const sequenceLength = numberIn(period, 'of');
+    const firstFailure = numberIn(period, 'first');
+    const chance = upperBound(numberIn(period, 'chance'));
     lines.push(
-      `${failures} of ${total} requests failed through the balancer, ${numberIn(direct, 'failed')} of ${numberIn(direct, 'of')} directly`,
+      `of ${sequenceLength} requests in sequence, 1 in every ${interval} failed, starting with number ${firstFailure}: chance explains that in ${chance} of runs`,
     );
-  if (numberIn(period, 'every') > 0)
-    lines.push(
-      `of ${numberIn(period, 'of')} requests in sequence, 1 in every ${numberIn(period, 'every')} failed, starting with number ${numberIn(period, 'first')}: chance explains that in ${upperBound(numberIn(period, 'chance'))} of runs`,
-    );
+  }
   return lines;
 }
 
-/** States the constant delay before the errors of a balancer that has no upstream. The list is empty if there is no such delay. */
+/** Returns a line if the balancer's errors all came after about the same delay, and otherwise an empty list. */
 export function evenWaitFacts(errors: readonly Responded[]): readonly string[] {
   const waitMs = evenWaitMs(errors);
   return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];

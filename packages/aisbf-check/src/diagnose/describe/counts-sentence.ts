@@ -1,6 +1,10 @@
 import type { Evidence, FactorName, Suspect } from '../../model/finding.js';
 import { briefly } from './suspect-names.js';
 
+// Writes the sentence that says how many tests fail with a finding's suspects, and how many without them. A suspect is a component that
+// the finding blames. It has a kind (`factor`) and a name (`level`), as in `{ factor: 'node', level: 'aisbf-3' }`.
+
+/** `inside` counts the tests that involve the suspects, and `outside` the others. In each, `of` is the total and `failed` the failures. */
 type Counts = Pick<Evidence, 'inside' | 'outside'>;
 
 /** Describes the tests that the sentence counts. */
@@ -10,35 +14,49 @@ export interface Counted {
   readonly which?: string;
   /** True if the suspects have no other tests that these words describe, so the sentence may say "all". */
   readonly isAll?: boolean;
-  /** True if the tests without the suspects differ from the failed ones in more than the suspects. */
+  /** True if the tests without the suspects are not the same tests as those with them, so the sentence must not say "the same". */
   readonly differsOtherwise?: boolean;
 }
 
-/** Each kind of suspect has the words before its name, and the words for the group that it is compared with. */
-const PHRASES: Readonly<Partial<Record<FactorName, readonly [string, string]>>> = {
-  node: ['on', 'on the other nodes'],
-  identity: ['as', 'as other identities'],
-  route: ['on route', 'on other routes'],
-  provider: ['with provider', 'with other providers'],
-  vantage: ['from', 'from elsewhere'],
-  environment: ['for environment', 'for other environments'],
+/** For each kind of suspect: the words before its name, and the words for the group that it is compared with. */
+const PHRASES: Readonly<Partial<Record<FactorName, { readonly prefix: string; readonly others: string }>>> = {
+  node: { prefix: 'on', others: 'on the other nodes' },
+  identity: { prefix: 'as', others: 'as other identities' },
+  route: { prefix: 'on route', others: 'on other routes' },
+  provider: { prefix: 'with provider', others: 'with other providers' },
+  // A vantage point is the location from which a run is made.
+  vantage: { prefix: 'from', others: 'from elsewhere' },
+  environment: { prefix: 'for environment', others: 'for other environments' },
 };
 
-function contrastOf(factor: FactorName, suspects: readonly Suspect[]): readonly (readonly [string, string])[] {
-  const names = suspects.filter((one) => one.factor === factor).map(({ level }) => level);
-  const [through, direct] = ['through the balancer', 'on the nodes directly'];
-  if (factor === 'entry') return [names.includes('balancer') ? [through, direct] : [direct, through]];
-  const words = PHRASES[factor];
-  return words === undefined ? [] : [[`${words[0]} ${briefly(names)}`, words[1]]];
+/** Two opposite phrases, such as `on aisbf-3` and `on the other nodes`. */
+interface Contrast {
+  readonly inside: string;
+  readonly outside: string;
 }
 
-const contrastsOf = (suspects: readonly Suspect[]) =>
-  [...new Set(suspects.map(({ factor }) => factor))].flatMap((factor) => contrastOf(factor, suspects));
+const VIA_BALANCER = 'through the balancer';
+const DIRECTLY = 'on the nodes directly';
+
+/** Returns the phrases for the suspects of one kind, or undefined if that kind has none. */
+function contrastOf(kind: FactorName, suspects: readonly Suspect[]): Contrast | undefined {
+  const names = suspects.filter(({ factor }) => factor === kind).map(({ level }) => level);
+  // `entry` is the way in which a request enters the cluster.
+  if (kind === 'entry')
+    return names.includes('balancer') ? { inside: VIA_BALANCER, outside: DIRECTLY } : { inside: DIRECTLY, outside: VIA_BALANCER };
+  const phrase = PHRASES[kind];
+  return phrase === undefined ? undefined : { inside: `${phrase.prefix} ${briefly(names)}`, outside: phrase.others };
+}
+
+function contrastsOf(suspects: readonly Suspect[]): readonly Contrast[] {
+  const kinds = new Set(suspects.map(({ factor }) => factor));
+  return [...kinds].map((kind) => contrastOf(kind, suspects)).filter((contrast) => contrast !== undefined);
+}
 
 /** Returns the phrase that locates the suspects, such as `on aisbf-3 as admin`. */
 export const whereOf = (suspects: readonly Suspect[]): string =>
   contrastsOf(suspects)
-    .map(([there]) => there)
+    .map(({ inside }) => inside)
     .join(' ');
 
 const fail = (count: number): string => (count === 1 ? 'fails' : 'fail');
@@ -50,11 +68,13 @@ const fail = (count: number): string => (count === 1 ? 'fails' : 'fail');
 export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
   const { noun, which = '', isAll = false, differsOtherwise = false } = counted;
   const contrasts = contrastsOf(suspects);
-  const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${isAll && inside.of > 2 ? 'all ' : ''}${inside.of}`;
+  const allPrefix = isAll && inside.of > 2 ? 'all ' : '';
+  const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${allPrefix}${inside.of}`;
   const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), whereOf(suspects)];
   const here = words.filter((word) => word !== '').join(' ');
   if (outside.of === 0) return here;
-  const elsewhere = (contrasts.length === 1 ? contrasts[0]?.[1] : undefined) ?? 'elsewhere';
+  const onlyContrast = contrasts.length === 1 ? contrasts[0] : undefined;
+  const elsewhere = onlyContrast?.outside ?? 'elsewhere';
   if (outside.failed > 0) return `${here}; ${outside.failed} of ${outside.of} ${fail(outside.failed)} ${elsewhere}`;
   // Requests to another route or provider are different requests, so the sentence must not call them "the same".
   if (differsOtherwise || suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
@@ -62,9 +82,9 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   return `${here}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
 }
 
-/** Whether the first fact of a finding is the sentence with its counts. That sentence needs suspects, and counts that point to them. */
+/** Whether a finding's evidence should begin with the sentence of counts. That needs suspects, and counts that point to them. */
 export function leadsWithCounts({ inside, outside }: Counts, suspects: readonly Suspect[]): boolean {
-  // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
-  const isOutvoting = inside.failed === 0 && outside.failed > 0;
-  return suspects.length > 0 && inside.of > 0 && !isOutvoting;
+  // Tests that compare nodes fail on the minority. If the suspects are the majority, only the other nodes fail, which would mislead.
+  const failsOnlyElsewhere = inside.failed === 0 && outside.failed > 0;
+  return suspects.length > 0 && inside.of > 0 && !failsOnlyElsewhere;
 }

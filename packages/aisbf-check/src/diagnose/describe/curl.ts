@@ -6,6 +6,8 @@ import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.j
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellSecret } from '../../model/shell-quote.js';
 
+// Builds the curl commands that reports suggest, so that a user can repeat one of the run's requests by hand.
+
 const bearerHeader = (token: Secret | undefined): string | undefined =>
   token === undefined ? undefined : `"Authorization: Bearer ${shellSecret(token.name)}"`;
 
@@ -16,6 +18,7 @@ function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
       return undefined;
     case 'identity':
       return bearerHeader(cluster.identities.find(({ id }) => id === bearer.id)?.token);
+    // A neighbour is another environment on the same MySQL or Redis.
     case 'neighbour':
       return bearerHeader(cluster.neighbours.find(({ name }) => name === bearer.name)?.probe?.identity.token);
     case 'rate-limit':
@@ -23,7 +26,7 @@ function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
     case 'wrong':
       return shellQuote('Authorization: Bearer a-token-nobody-knows');
     case 'ephemeral':
-      // The run has already deleted this token's row, so the user must insert a new one to repeat the request.
+      // The run created this token and has deleted it again, so the user must create a new one to repeat the request.
       return '"Authorization: Bearer $TEMPORARY_TOKEN"';
   }
 }
@@ -36,14 +39,14 @@ function formField(name: string, value: FormValue, { dashboards = [] }: Cluster)
 }
 
 /** Returns the TLS options and the URL. With a custom server name, the URL has that name and `--connect-to` has the real host. */
-function transport(place: TargetAddress, path: string): { readonly url: string; readonly words: readonly string[] } {
+function tlsOptionsAndUrl(address: TargetAddress, path: string): { readonly url: string; readonly words: readonly string[] } {
   const words: string[] = [];
-  const { tls } = place;
+  const { tls } = address;
   if (tls?.ca !== undefined) words.push('--cacert', shellQuote(tls.ca));
   if (tls?.cert !== undefined) words.push('--cert', shellQuote(tls.cert));
   if (tls?.key !== undefined) words.push('--key', shellQuote(tls.key));
-  if (tls?.serverName === undefined) return { url: `${place.url}${path}`, words };
-  const real = new URL(place.url);
+  if (tls?.serverName === undefined) return { url: `${address.url}${path}`, words };
+  const real = new URL(address.url);
   const port = real.port === '' ? '443' : real.port;
   words.push('--connect-to', shellQuote(`${tls.serverName}:${port}:${real.hostname}:${port}`));
   return { url: `${real.protocol}//${tls.serverName}:${port}${real.pathname.replace(/\/$/, '')}${path}`, words };
@@ -51,19 +54,19 @@ function transport(place: TargetAddress, path: string): { readonly url: string; 
 
 /** Returns the URL of a path, and the curl options that reach it as the probes did: TLS, proxy and Host header. */
 export function curlTarget(
-  place: TargetAddress,
+  address: TargetAddress,
   path: string,
   cluster: Cluster,
 ): { readonly url: string; readonly words: readonly string[] } {
-  const { url, words } = transport(place, path);
-  const host = place.host === undefined ? [] : ['-H', shellQuote(`Host: ${place.host}`)];
-  return { url, words: [...words, ...curlProxy(place.url, cluster, place.host), ...host] };
+  const { url, words } = tlsOptionsAndUrl(address, path);
+  const host = address.host === undefined ? [] : ['-H', shellQuote(`Host: ${address.host}`)];
+  return { url, words: [...words, ...curlProxy(address.url, cluster, address.host), ...host] };
 }
 
-/** Longer files would fill the screen. */
+/** An upload with more Base64 characters than this would fill the screen, so the command reads it from `$FILE` instead. */
 const MAX_INLINE_BASE64 = 2000;
 
-/** Returns the start of a pipeline that writes the body. `printf %b` keeps its line breaks on one line. */
+/** Returns the start of a shell pipeline that writes the body. Line breaks are escaped for `printf %b`, so the command stays on one line. */
 function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly string[] {
   const commands = parts.map((part) => {
     if (typeof part === 'string')
@@ -74,6 +77,7 @@ function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly strin
 }
 
 interface CurlOptions {
+  /** Prints only the status code of the response. */
   readonly statusOnly?: boolean;
   /** Sends the User-Agent of this tool, because a firewall may filter on it. */
   readonly asThisTool?: boolean;
@@ -84,25 +88,20 @@ interface CurlOptions {
  * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
  */
 export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
-  const place = targetAddressOf(request.to, cluster);
-  if (place === undefined) return undefined;
-  const { url, words: target } = curlTarget(place, request.path, cluster);
+  const address = targetAddressOf(request.to, cluster);
+  if (address === undefined) return undefined;
+  const { url, words: target } = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } = request.chat === undefined ? plainTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
-  const words = [
-    'curl',
-    '-sS',
-    output,
-    '--max-time',
-    String(Math.ceil((request.step?.timeoutMs ?? requestTimeoutMs.ms) / 1000)),
-    ...target,
-  ];
+  // A step of a user-defined test may set its own time-out.
+  const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
+  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target];
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
   else if (request.method !== 'GET') words.push('-X', request.method);
   const auth = authorization(request.bearer, cluster);
   if (auth !== undefined) words.push('-H', auth);
-  // A request in a session needs the cookies that the command for the preceding login saves in the same file.
+  // A request with a cookie jar belongs to a dashboard session. The command for the login saves its cookies in the same file.
   if (request.jar !== undefined) words.push('-b', 'cookies.txt', '-c', 'cookies.txt');
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
   for (const [name, value] of Object.entries(request.headers ?? {})) words.push('-H', shellQuote(`${name}: ${value}`));

@@ -11,7 +11,11 @@ import { curlOf } from './curl.js';
 import { repeatChat } from './failed-request.js';
 import { redisCommandOf, statementOf } from './store-commands.js';
 
-/** One test that the finding explains, with the suspects of that finding. */
+// Builds the shell command with which a user can repeat the request that made a test fail.
+// Suspects are the components that a finding blames, each with a kind (`factor`) and a name (`level`). A test case has a definition
+// (`cell`) and a result (`verdict`), whose `evidence` lists the keys of its requests. `entry` says whether it went through the balancer.
+
+/** One failed test case that the finding explains, with the suspects of that finding. */
 interface Failure {
   readonly view: RunView;
   readonly testCase: JudgedCase;
@@ -19,12 +23,13 @@ interface Failure {
 }
 
 /** Whether a request changes nothing, and needs no session, temporary token or client address. */
-const standsAlone = ({ effect, bearer, jar, fromAddress }: HttpRequest): boolean =>
+const isRepeatableByHand = ({ effect, bearer, jar, fromAddress }: HttpRequest): boolean =>
   effect !== 'mutates' && bearer.kind !== 'ephemeral' && jar === undefined && fromAddress === undefined;
 
 const isSuspect = ({ suspects }: Failure, node: string): boolean =>
-  suspects.some(({ factor, level }) => factor === 'node' && level === node);
+  suspects.some(({ factor: kind, level: name }) => kind === 'node' && name === node);
 
+/** Whether a request goes where the failure is: to the balancer, to a suspected node, or to any node if none is suspected. */
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
   if (failure.testCase.cell.entry === 'balancer') return to.kind === 'balancer';
   const namesNode = failure.suspects.some(({ factor }) => factor === 'node');
@@ -34,14 +39,15 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
 /** Returns the hint for the command's shell comment. It quotes no text from a server, because an interactive zsh would expand that. */
 function whatToLookAt(failure: Failure): string {
   const { view, testCase, suspects } = failure;
-  const what = cameLate(testCase) ? 'time' : 'response';
-  const hasControl = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
-  const control = hasControl ? nodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
-  return control === undefined ? `look at the ${what}` : `compare the ${what} with ${control.replace(/[^\w.-]/g, '_')}`;
+  const aspect = cameLate(testCase) ? 'time' : 'response';
+  const isComparable = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
+  const unsuspectedNode = isComparable ? nodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
+  return unsuspectedNode === undefined ? `look at the ${aspect}` : `compare the ${aspect} with ${unsuspectedNode.replace(/[^\w.-]/g, '_')}`;
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  const command = standsAlone(request) && goesToSuspect(failure, request) ? repeatChat(failure.view, request) : undefined;
+  // `repeatChat` builds the curl command. If the response was too slow, the command also prints its duration.
+  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChat(failure.view, request) : undefined;
   return cameLate(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }
 
@@ -49,23 +55,32 @@ function curlCommand(failure: Failure, request: HttpRequest): string | undefined
 const quoteStatement = (statement: string): string => (/["$`\\!]/.test(statement) ? shellQuote(statement) : `"${statement}"`);
 
 function sqlCommand(request: SqlRequest): string | undefined {
+  // A parameter that is an object stands for a token, which must not be printed.
   const needsToken = request.params.some((value) => typeof value === 'object' && value !== null);
   return request.effect === 'read' && !needsToken ? `mysql -e ${quoteStatement(statementOf(request))}` : undefined;
 }
 
-/** A chat and the look-up of its cache entry show their result only together. The chat keeps its prompt, because that decides the key. */
-function bracketCommand(failure: Failure, { stimuli, after }: BracketRequest): string | undefined {
+/**
+ * Returns the commands for a "bracket" request, which sends chats (`stimuli`) and then reads a store (`after`). The chat and the look-up
+ * of its cache entry show the result only together. The chat keeps its original prompt, because the cache key depends on it.
+ */
+function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequest): string | undefined {
   const { cluster } = failure.view.ctx;
-  const chat = stimuli.find((stimulus) => standsAlone(stimulus) && goesToSuspect(failure, stimulus));
+  const chat = chats.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
   const lookUp = after.map(({ read }) => read).find((read) => read.kind === 'redis');
-  const [send, find] = [chat && curlOf(chat, cluster), lookUp && redisCommandOf(lookUp, cluster)];
-  if (send === undefined || find === undefined) return undefined;
-  return `${send}; ${find}; # ${lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key'}`;
+  const chatCommand = chat && curlOf(chat, cluster);
+  const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
+  if (chatCommand === undefined || lookUpCommand === undefined) return undefined;
+  const hint = lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key';
+  return `${chatCommand}; ${lookUpCommand}; # ${hint}`;
 }
 
-/** A read that looked for test data shows nothing once that data is removed. */
-const restsOnTestData = (view: RunView, { verdict }: JudgedCase): boolean =>
-  verdict.evidence.some((key) => view.seen.get(key)?.question.effect === 'mutates');
+/** Looks up a request of the run by its key. */
+const requestWithKey = (view: RunView, key: string): ProbeRequest | undefined => view.seen.get(key)?.question;
+
+/** Whether the test case wrote test data. The run has removed that data, so repeating its reads would show nothing. */
+const dependsOnTestData = (view: RunView, { verdict }: JudgedCase): boolean =>
+  verdict.evidence.some((key) => requestWithKey(view, key)?.effect === 'mutates');
 
 function commandOf(failure: Failure, request: ProbeRequest): string | undefined {
   const withComment = (command: string | undefined, comment: string): string | undefined => command && `${command}; # ${comment}`;
@@ -84,22 +99,24 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
 }
 
 /**
- * Returns the command that repeats the request on which a failed test was judged, where its status does not show the failure. If every such
- * request needs a session or test data, it returns the command that shows the page of the check, which describes its steps.
+ * Returns the command that repeats the decisive request of a failed test. It is meant for failures that the HTTP status alone does not show.
+ * If no such request can be repeated by hand, it returns the command that prints the help page of the check, which describes the steps.
  */
 export function decisiveRequest(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
   const isAboutStore = suspects.some(({ factor }) => factor === 'store' || factor === 'setting');
+  // Test cases that involve the suspects come first, and among those the ones that failed outright.
   const cases = sortBy(casesNamed(view, explains).filter(didNotPass), [
     (testCase) => Number(!involvesSuspects(testCase, suspects)),
     (testCase) => Number(!failed(testCase)),
-    // A store's own error says more than the error that it causes on a node.
+    // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
   ]);
-  for (const testCase of cases.filter((candidate) => !restsOnTestData(view, candidate))) {
-    // Each vantage point has its own addresses.
-    const seenFrom = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
-    const request = view.seen.get(testCase.verdict.evidence[0] ?? '')?.question;
-    const command = request && commandOf({ view: seenFrom, testCase, suspects }, request);
+  for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
+    // A merged run was made from several locations (vantage points), and each has its own addresses for the cluster.
+    const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
+    const [firstKey] = testCase.verdict.evidence;
+    const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
+    const command = request && commandOf({ view: viewOfLocation, testCase, suspects }, request);
     if (command !== undefined) return command;
   }
   return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;
