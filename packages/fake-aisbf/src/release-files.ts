@@ -4,8 +4,11 @@ import { findUpSync } from 'find-up-simple';
 import compare from 'semver/functions/compare.js';
 import { z } from 'zod';
 
-const seenSchema = z.strictObject({
-  /** Maps the id of each conformance behaviour to the release's response. */
+// This file reads `releases/`, which has one JSON file for each AISBF release.
+
+/** What the tests observed on real nodes of a release. */
+const observationsSchema = z.strictObject({
+  /** Maps the id of each behaviour that the conformance tests examine to the release's response. */
   behaviours: z.record(z.string(), z.string()),
   /** The results of the contract suite by topic and test, for the table in `docs/internals/contracts.md`. */
   suite: z.record(z.string(), z.record(z.string(), z.string())),
@@ -15,14 +18,14 @@ const releaseSchema = z.strictObject({
   release: z.string().regex(/^\d+\.\d+\.\d+$/),
   /** Whether the lab can install and start it. */
   supported: z.boolean(),
-  /** True for the release that labs and contracts use unless another is named. */
+  /** True for the release that is used unless another is named. */
   default: z.boolean(),
-  /** The ids of its known bugs. The contract and the fake node each define what an id means. */
+  /** The ids of the release's known bugs. */
   quirks: z.array(z.string()),
-  /** Written by `npm run update -- contracts`; absent until the contract suite has run on its nodes. */
-  seen: seenSchema.optional(),
+  /** The observed results, which `npm run update -- contracts` writes. They are absent until the tests have run on this release. */
+  seen: observationsSchema.optional(),
   /** For a release that cannot open MySQL: the same results with that bug patched in memory. */
-  seenRepaired: seenSchema.optional(),
+  seenRepaired: observationsSchema.optional(),
 });
 
 /** Everything that is known of a release of AISBF: a file of `releases/`. */

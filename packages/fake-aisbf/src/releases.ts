@@ -8,10 +8,10 @@ export { type AisbfRelease, RELEASES } from './release-list.js';
 
 /** Returns the AISBF release that is marked as the default. */
 export function defaultOf(releases: readonly AisbfRelease[]): string {
-  const [marked, ...more] = releases.filter((one) => one.default);
-  if (marked === undefined || more.length > 0)
+  const [marked, ...otherDefaults] = releases.filter((one) => one.default);
+  if (marked === undefined || otherDefaults.length > 0)
     throw new Error(
-      `Failed to choose a release: ${more.length === 0 ? 'no' : 'more than one'} file of releases/ is the default. Please mark one.`,
+      `Failed to choose a release: ${otherDefaults.length === 0 ? 'no' : 'more than one'} file of releases/ is the default. Please mark one.`,
     );
   return marked.release;
 }
@@ -34,7 +34,7 @@ export function releaseBefore(version: string, releases: readonly AisbfRelease[]
 
 /**
  * Returns the known release that a version is assumed to behave like: the newest one up to that version, or else the oldest.
- * @returns undefined if `version` is not a version number, such as `as-designed`
+ * @returns undefined if `version` is not a version number
  */
 export function releaseLike<R extends Pick<AisbfRelease, 'release'>>(version: string, releases: readonly R[]): R | undefined {
   if (valid(version) === null) return undefined;

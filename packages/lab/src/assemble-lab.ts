@@ -18,14 +18,17 @@ import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 
-/** The components that an engine has started for one lab. */
+/** The components that an engine (local processes or Docker) has started for one lab. */
 export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly engine: EngineName;
   readonly plan: LabPlan;
+  /** The watchdog, which kills the lab's child processes when it is released. */
   readonly warden: Warden;
   readonly mysql: Mariadb;
+  /** The SQL that creates the database tables. */
   readonly tables: string;
   readonly redis: RedisServer;
+  /** The fake AI providers. */
   readonly upstreams: StartedUpstreams;
   readonly nodes: readonly LabNode[];
   readonly staging: LabNode;
@@ -51,17 +54,19 @@ function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts)
 export function assembleLab(parts: LabParts): RunningLab {
   const { plan, warden, nodes, staging } = parts;
   const addresses = addressesOf(parts);
+  // The cluster file tells the checker how to reach the lab. Faults can edit it and undo their edits.
   const cluster = createEdits(clusterDocument(plan.spec, addresses));
   const everyNode = [...nodes, staging];
   const extraDatabases: SecondMysql[] = [];
   const startFaults: TargetedFault[] = [];
-  const expected: Expected[] = [];
+  const expectedFindings: Expected[] = [];
   let stopped: Promise<void> | undefined;
 
   async function stop(): Promise<void> {
     const reverted = await Promise.allSettled([injector.close()]);
-    // The proxies run in this process and the rest in child processes. Both are stopped, even if one of them fails.
-    const servers = [...everyNode, ...extraDatabases.map(({ wire }) => wire), ...parts.serversToClose];
+    // Each node and each extra database has TCP proxies in this process. The later steps run even if one of them fails to close.
+    const databaseProxies = extraDatabases.map(({ wire: proxy }) => proxy);
+    const servers = [...everyNode, ...databaseProxies, ...parts.serversToClose];
     const closed = await Promise.allSettled(servers.map((server) => server.close()));
     await parts.removeContainers?.();
     await warden.release();
@@ -83,7 +88,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     cluster,
     providerSettings: parts.upstreams.settings,
     startFaults,
-    expected,
+    expected: expectedFindings,
     activeFaults: new Set(),
   };
 
@@ -100,12 +105,10 @@ export function assembleLab(parts: LabParts): RunningLab {
     },
     [Symbol.asyncDispose]: () => lab.stop(),
     nodes,
-    node: (id) =>
-      chooseById(
-        'node',
-        id,
-        everyNode.map((node) => ({ id: node.spec.id, node })),
-      ).node,
+    node(id) {
+      const nodesWithIds = everyNode.map((node) => ({ id: node.spec.id, node }));
+      return chooseById('node', id, nodesWithIds).node;
+    },
     staging,
     balancer: parts.balancer,
     mysql: parts.mysql,
@@ -121,9 +124,10 @@ export function assembleLab(parts: LabParts): RunningLab {
     contract: plan.spec.contract,
     internals,
     ...deprecatedNames(internals),
+    // Registers the faults that the lab starts with, and the finding that each should cause.
     place(faults) {
       startFaults.push(...faults);
-      expected.push(...faults.map((fault) => fault.expected));
+      expectedFindings.push(...faults.map((fault) => fault.expected));
     },
   };
   const injector = new FaultInjector(lab);

@@ -7,11 +7,11 @@ export const UPSTREAM_HEADER = 'x-aisbf-upstream';
 
 /**
  * Lists the balancer's upstreams: for each node, the TCP proxy at `host` through which the balancer reaches it.
- * A lab with a shuffled order lists them in that order.
+ * If the lab's description has an `order`, the upstreams are listed in that order.
  */
 export function balancerUpstreams({ order, nodes: specNodes }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
-  const upstreams = nodes.map(({ spec: { name }, wires }) => ({ name, endpoint: { host, port: wires.balancer.port } }));
+  const upstreams = nodes.map(({ spec: { name }, wires: proxies }) => ({ name, endpoint: { host, port: proxies.balancer.port } }));
   if (order === undefined) return upstreams;
-  const names = order.nodes.map((id) => specNodes.find((node) => node.id === id)?.name);
-  return upstreams.toSorted((left, right) => names.indexOf(left.name) - names.indexOf(right.name));
+  const orderedNames = order.nodes.map((id) => specNodes.find((node) => node.id === id)?.name);
+  return upstreams.toSorted((left, right) => orderedNames.indexOf(left.name) - orderedNames.indexOf(right.name));
 }

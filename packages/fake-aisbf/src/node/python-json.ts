@@ -1,3 +1,5 @@
+// This file finds the error that Python's JSON parser would report, so that the fake node's error messages match those of real AISBF.
+
 /** The error that Python's JSON parser reports for an invalid text. */
 export interface JsonFault {
   readonly message: string;
@@ -15,63 +17,64 @@ class ScanError extends Error {
 }
 
 const WHITESPACE = /[ \t\n\r]/;
-const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+const NUMBER_PATTERN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
+/** Checks JSON syntax without building values. Each method takes a start offset and returns the offset after the text that it consumed. */
 class Scanner {
   constructor(private readonly text: string) {}
 
   skipWhitespace(from: number): number {
-    let at = from;
-    while (at < this.text.length && WHITESPACE.test(this.text.charAt(at))) at += 1;
-    return at;
+    let offset = from;
+    while (offset < this.text.length && WHITESPACE.test(this.text.charAt(offset))) offset += 1;
+    return offset;
   }
 
-  /** @returns the position after the value. */
-  value(at: number): number {
-    const char = this.text.charAt(at);
-    if (char === '"') return this.string(at);
-    if (char === '{') return this.object(at);
-    if (char === '[') return this.list(at);
+  value(offset: number): number {
+    const char = this.text.charAt(offset);
+    if (char === '"') return this.string(offset);
+    if (char === '{') return this.object(offset);
+    if (char === '[') return this.list(offset);
     for (const word of ['null', 'true', 'false', 'NaN', 'Infinity', '-Infinity'])
-      if (this.text.startsWith(word, at)) return at + word.length;
-    number.lastIndex = at;
-    const match = number.exec(this.text);
-    if (match) return at + match[0].length;
-    throw new ScanError('Expecting value', at);
+      if (this.text.startsWith(word, offset)) return offset + word.length;
+    NUMBER_PATTERN.lastIndex = offset;
+    const match = NUMBER_PATTERN.exec(this.text);
+    if (match) return offset + match[0].length;
+    throw new ScanError('Expecting value', offset);
   }
 
   private string(begin: number): number {
-    for (let at = begin + 1; at < this.text.length; at += 1) {
-      const char = this.text.charAt(at);
-      if (char === '"') return at + 1;
-      if (char === '\\') at += 1;
-      else if (char < ' ') throw new ScanError('Invalid control character at', at);
+    for (let offset = begin + 1; offset < this.text.length; offset += 1) {
+      const char = this.text.charAt(offset);
+      if (char === '"') return offset + 1;
+      if (char === '\\') offset += 1;
+      else if (char < ' ') throw new ScanError('Invalid control character at', offset);
     }
     throw new ScanError('Unterminated string starting at', begin);
   }
 
   private object(begin: number): number {
-    let at = this.skipWhitespace(begin + 1);
-    if (this.text.charAt(at) === '}') return at + 1;
+    let offset = this.skipWhitespace(begin + 1);
+    if (this.text.charAt(offset) === '}') return offset + 1;
     for (;;) {
-      if (this.text.charAt(at) !== '"') throw new ScanError('Expecting property name enclosed in double quotes', at);
-      at = this.skipWhitespace(this.string(at));
-      if (this.text.charAt(at) !== ':') throw new ScanError("Expecting ':' delimiter", at);
-      at = this.skipWhitespace(this.value(this.skipWhitespace(at + 1)));
-      if (this.text.charAt(at) === '}') return at + 1;
-      if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
-      at = this.skipWhitespace(at + 1);
+      if (this.text.charAt(offset) !== '"') throw new ScanError('Expecting property name enclosed in double quotes', offset);
+      offset = this.skipWhitespace(this.string(offset));
+      if (this.text.charAt(offset) !== ':') throw new ScanError("Expecting ':' delimiter", offset);
+      const valueStart = this.skipWhitespace(offset + 1);
+      offset = this.skipWhitespace(this.value(valueStart));
+      if (this.text.charAt(offset) === '}') return offset + 1;
+      if (this.text.charAt(offset) !== ',') throw new ScanError("Expecting ',' delimiter", offset);
+      offset = this.skipWhitespace(offset + 1);
     }
   }
 
   private list(begin: number): number {
-    let at = this.skipWhitespace(begin + 1);
-    if (this.text.charAt(at) === ']') return at + 1;
+    let offset = this.skipWhitespace(begin + 1);
+    if (this.text.charAt(offset) === ']') return offset + 1;
     for (;;) {
-      at = this.skipWhitespace(this.value(at));
-      if (this.text.charAt(at) === ']') return at + 1;
-      if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
-      at = this.skipWhitespace(at + 1);
+      offset = this.skipWhitespace(this.value(offset));
+      if (this.text.charAt(offset) === ']') return offset + 1;
+      if (this.text.charAt(offset) !== ',') throw new ScanError("Expecting ',' delimiter", offset);
+      offset = this.skipWhitespace(offset + 1);
     }
   }
 }
@@ -80,11 +83,12 @@ class Scanner {
 export function findJsonFault(text: string): JsonFault | undefined {
   const scanner = new Scanner(text);
   try {
-    const end = scanner.skipWhitespace(scanner.value(scanner.skipWhitespace(0)));
+    const start = scanner.skipWhitespace(0);
+    const end = scanner.skipWhitespace(scanner.value(start));
     return end < text.length ? { message: 'Extra data', at: end } : undefined;
-  } catch (fault) {
-    if (fault instanceof ScanError) return { message: fault.fault, at: fault.at };
-    throw fault;
+  } catch (error) {
+    if (error instanceof ScanError) return { message: error.fault, at: error.at };
+    throw error;
   }
 }
 

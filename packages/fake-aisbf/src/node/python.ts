@@ -2,15 +2,15 @@ import { isList, isObject, type Json } from './json.js';
 
 // These functions imitate Python's formatting, which appears in AISBF's responses and cache keys.
 
-/** `round(x)`: to the nearest whole number, halves to the even one. */
+/** Imitates `round(x)`: rounds to the nearest whole number, and a half to the even one. */
 export function roundHalfEven(value: number): number {
   const below = Math.floor(value);
-  const rest = value - below;
-  if (rest !== 0.5) return Math.round(value);
+  const fraction = value - below;
+  if (fraction !== 0.5) return Math.round(value);
   return below % 2 === 0 ? below : below + 1;
 }
 
-/** `str(float)`: a whole number keeps its `.0`, from 1e16 on it has an exponent. */
+/** Imitates `str(float)`: a whole number keeps its `.0`, and numbers of 1e16 or more are written with an exponent. */
 export function floatText(value: number): string {
   if (Math.abs(value) >= 1e16)
     return value
@@ -20,14 +20,14 @@ export function floatText(value: number): string {
   return Number.isInteger(value) ? `${value}.0` : String(value);
 }
 
-/** `repr(str)`: uses single quotes, unless the text contains single quotes and no double quotes. */
+/** Imitates `repr(str)`: uses single quotes, unless the text contains single quotes and no double quotes. */
 function quoted(text: string): string {
   const escaped = text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t');
   if (escaped.includes("'") && !escaped.includes('"')) return `"${escaped}"`;
   return `'${escaped.replaceAll("'", "\\'")}'`;
 }
 
-/** `repr(value)` of what JSON can hold. */
+/** Imitates `repr(value)` for any JSON value. */
 export function repr(value: Json | undefined): string {
   if (value === null || value === undefined) return 'None';
   if (value === true) return 'True';
@@ -42,14 +42,14 @@ export function repr(value: Json | undefined): string {
 
 interface DumpOptions {
   readonly sortKeys?: boolean;
-  /** Python's default: everything beyond ASCII is escaped. */
+  /** If true (the default, as in Python), every non-ASCII character is escaped. */
   readonly ensureAscii?: boolean;
 }
 
 const escapeBeyondAscii = (text: string): string =>
   text.replace(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** `json.dumps(value)`: puts a space after each comma and colon. */
+/** Imitates `json.dumps(value)`, which puts a space after each comma and colon. */
 export function dumps(value: Json | undefined, options: DumpOptions = {}): string {
   const { sortKeys = false, ensureAscii = true } = options;
   if (typeof value === 'string') return ensureAscii ? escapeBeyondAscii(JSON.stringify(value)) : JSON.stringify(value);

@@ -5,11 +5,11 @@ interface Switch {
   readonly title: string;
   /** The section of the docs that describes it. */
   readonly citation: string;
-  /** True if it is built into the fake node and cannot be switched off. */
+  /** True if the behaviour is built into the fake node and cannot be switched off. */
   readonly built?: true;
 }
 
-/** The known bugs of released AISBF. The files in `releases/` list which release has which. */
+/** The known bugs of released AISBF. The files in `releases/` list the bugs of each release. Citations give a section and an item number. */
 const QUIRKS = {
   'openai-type-fails': {
     title: 'providers of type openai cannot be built: chats return 500, listings lack them',
@@ -94,7 +94,7 @@ const QUIRKS = {
   },
 } as const satisfies Readonly<Record<string, Switch>>;
 
-/** Faults and variations that the lab injects. No recorded release has them. */
+/** Misbehaviour and unusual setups that the lab can switch on in a fake node. No recorded release has them. */
 const FAULTS = {
   'lacks-version': { title: 'there is no /version, as in old releases', citation: 'docs/variations.md, release-without-version' },
   'chat-errors': { title: 'every chat returns 500 while /health stays 200', citation: 'docs/faults.md, node-errors' },
@@ -116,7 +116,7 @@ type QuirkId = keyof typeof QUIRKS;
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 export const isSwitch = (id: string): id is SwitchId => Object.hasOwn(SWITCHES, id);
 
-/** Whether it can be switched off. */
+/** Returns whether the quirk or fault can be switched off. */
 export const isOptional = (id: SwitchId): boolean => !('built' in SWITCHES[id]);
 
 /**
@@ -134,7 +134,10 @@ export function shippedQuirks(version: string, releases: readonly AisbfRelease[]
   });
 }
 
-/** Returns the release's quirks (none under the `playbook` contract), plus those in `quirk`, minus those in `noQuirk`. */
+/**
+ * Returns the switches that are on: the release's quirks, plus those in `quirk`, minus those in `noQuirk`.
+ * The `playbook` contract stands for AISBF as documented, so it starts without quirks.
+ */
 export function activeQuirks(options: {
   readonly contract: string;
   readonly release: string;

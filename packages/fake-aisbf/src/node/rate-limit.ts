@@ -16,17 +16,22 @@ export class RateLimiter {
 
   constructor(private readonly settings: AisbfConfig['client_rate_limiting']) {}
 
-  /** Counts a request, and returns a result only if it exceeds a limit. `/health` is never counted. */
+  /** Counts a request. Returns how long the client must wait if it exceeds a limit, otherwise undefined. */
   check(path: string, client: string, now: number = Date.now()): RateLimited | undefined {
-    if (!this.settings.enabled || path === '/health' || path === '/favicon.ico' || path.startsWith('/static/')) return undefined;
+    const isExempt = path === '/health' || path === '/favicon.ico' || path.startsWith('/static/');
+    if (!this.settings.enabled || isExempt) return undefined;
     const kind = /^\/(api|mcp)\//.test(path) || path === '/v1/models' ? 'api' : 'general';
     for (const { key, seconds } of windows) {
       const bucket = `${kind}:${client}:${key}`;
-      const within = (this.requestTimes.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
+      const timesInWindow = (this.requestTimes.get(bucket) ?? []).filter((time) => now - time < seconds * 1000);
       const limit = this.settings[kind][key];
-      if (limit <= 0) continue;
-      if (within.length >= limit) return { retryAfter: Math.floor(((within[0] ?? now) - now) / 1000 + seconds) + 1 };
-      this.requestTimes.set(bucket, [...within, now]);
+      const isUnlimited = limit <= 0;
+      if (isUnlimited) continue;
+      if (timesInWindow.length >= limit) {
+        const oldestAgeSeconds = (now - (timesInWindow[0] ?? now)) / 1000;
+        return { retryAfter: Math.floor(seconds - oldestAgeSeconds) + 1 };
+      }
+      this.requestTimes.set(bucket, [...timesInWindow, now]);
     }
     return undefined;
   }

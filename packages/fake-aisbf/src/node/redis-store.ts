@@ -1,6 +1,6 @@
 import type { AisbfConfig } from './config.js';
 
-/** A connection to Redis as both caches use it. */
+/** A connection to Redis. The fake node's general cache and its response cache both use this interface. */
 export interface RedisStore {
   get(key: string): Promise<string | null>;
   set(key: string, value: string, ttlSeconds: number): Promise<void>;

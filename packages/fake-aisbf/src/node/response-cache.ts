@@ -3,6 +3,7 @@ import { isObject, type JsonObject } from './json.js';
 import { MemoryStore } from './memory-store.js';
 import { openRedis } from './redis-store.js';
 
+/** The fake node's cache of chat responses, which lets it respond to a repeated request without calling a provider. */
 export interface ResponseCache {
   readonly backend: 'redis' | 'memory' | 'off';
   get(key: string): Promise<JsonObject | undefined>;
@@ -10,7 +11,7 @@ export interface ResponseCache {
   close(): void;
 }
 
-const off: ResponseCache = { backend: 'off', get: async () => undefined, set: async () => {}, close: () => {} };
+const disabledCache: ResponseCache = { backend: 'off', get: async () => undefined, set: async () => {}, close: () => {} };
 
 /** Stores the object itself, not a copy, so later changes to it appear in cache hits, as on released nodes. */
 function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
@@ -25,7 +26,7 @@ function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
 
 /** Opens the backend configured under `response_cache`. If Redis is unavailable now, the node uses memory until the process ends. */
 export async function openResponseCache(settings: AisbfConfig['response_cache'], log: (line: string) => void): Promise<ResponseCache> {
-  if (!settings.enabled) return off;
+  if (!settings.enabled) return disabledCache;
   if (settings.backend === 'redis') {
     try {
       const redis = await openRedis(settings);

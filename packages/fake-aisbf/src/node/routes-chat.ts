@@ -25,59 +25,65 @@ function streamOf(chunks: AsyncIterable<string>): ReadableStream<Uint8Array> {
 
 function toResponse(result: ChatResult, headers: Readonly<Record<string, string>>): Response {
   if (result.kind === 'stream') {
-    const all = { ...headers, ...result.headers, 'content-type': 'text/event-stream; charset=utf-8' };
-    return new Response(streamOf(result.chunks), { status: result.status, headers: all });
+    const streamHeaders = { ...headers, ...result.headers, 'content-type': 'text/event-stream; charset=utf-8' };
+    return new Response(streamOf(result.chunks), { status: result.status, headers: streamHeaders });
   }
   return Response.json(result.body, { status: result.kind === 'failed' ? result.status : 200, headers });
 }
 
 interface RouteOptions {
+  /** If false, any JSON object is accepted as the body. By default, the fields of a chat request are validated. */
   readonly strict?: boolean;
-  /** Only one route reports a failover in response headers. */
+  /** Whether response headers report that another provider took over after a failure. */
   readonly hasFailoverHeaders?: boolean;
 }
 
 type Route = (call: RouteCall, c: NodeContext) => Promise<ChatResult>;
 
-function chatRoute(app: Hono<Env>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
+function addChatRoute(app: Hono<Env>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
   app.post(path, async (c) => {
     const validated = validateChat(await c.req.text(), options.strict ?? true);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });
+    // `quirks` holds the known bugs and injected faults that this node imitates.
     if (node.quirks.has('chat-errors')) throw new Error('chat-errors: every chat fails on this node');
     const { userId, tokenId } = c.var.session;
     const chat = () => route({ node, request: validated.request, caller: { userId, tokenId } }, c);
+    // With the fault `mixes-answers`, two concurrent chats each get the other's response.
     const result = await (node.quirks.has('mixes-answers') ? node.mixed.exchange(chat) : chat());
+    // Only a plain JSON response (kind `dict`) can carry the details of a failover.
     const failover = options.hasFailoverHeaders && result.kind === 'dict' ? failoverHeaders(result.body['aisbf_failover']) : {};
-    const executed = 'executed' in result && result.executed === true;
-    return toResponse(result, { ...failover, ...(executed ? { vary: 'Cookie' } : {}) });
+    // A real node adds `Vary: Cookie` if a direct call reached the provider rather than the cache.
+    const reachedProvider = 'executed' in result && result.executed === true;
+    return toResponse(result, { ...failover, ...(reachedProvider ? { vary: 'Cookie' } : {}) });
   });
 }
 
-/** Converts the body of a text completion to a chat with the same prompt, which is what the releases intend to do. */
+/** Converts the body of a text completion to a chat with the same prompt. Real AISBF intends that, but fails (`completions-fail`). */
 function asChat(text: string): string {
   const body: unknown = text === '' ? {} : JSON.parse(text);
   const { prompt = '', model = '', max_tokens = 2048, temperature = 1 } = isObject(body) ? body : {};
   return JSON.stringify({ model, messages: [{ role: 'user', content: prompt }], max_tokens, temperature });
 }
 
-function completionsRoute(app: Hono<Env>, node: FakeNode): void {
+function addCompletionsRoute(app: Hono<Env>, node: FakeNode): void {
   app.post('/api/v1/completions', async (c) => {
     const text = asChat(await c.req.text());
     if (node.quirks.has('completions-fail')) throw new Error("'Request' object has no attribute 'model'");
-    const validated = validateChat(text, true);
+    const validated = validateChat(text);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });
     const { userId, tokenId } = c.var.session;
     return toResponse(await globalChat({ node, request: validated.request, caller: { userId, tokenId } }), {});
   });
 }
 
+/** Adds the fake node's routes for chats and text completions. */
 export function chatRoutes(app: Hono<Env>, node: FakeNode): void {
-  completionsRoute(app, node);
-  chatRoute(app, node, '/api/v1/chat/completions', globalChat, { hasFailoverHeaders: true });
-  chatRoute(app, node, '/api/rotations/chat/completions', rotationPathChat);
-  chatRoute(app, node, '/api/autoselect/chat/completions', autoselectPathChat);
-  chatRoute(app, node, '/api/:provider/chat/completions', (call, c) => providerPathChat(call, c.req.param('provider') ?? ''), {
+  addCompletionsRoute(app, node);
+  addChatRoute(app, node, '/api/v1/chat/completions', globalChat, { hasFailoverHeaders: true });
+  addChatRoute(app, node, '/api/rotations/chat/completions', rotationPathChat);
+  addChatRoute(app, node, '/api/autoselect/chat/completions', autoselectPathChat);
+  addChatRoute(app, node, '/api/:provider/chat/completions', (call, c) => providerPathChat(call, c.req.param('provider') ?? ''), {
     strict: false,
   });
-  chatRoute(app, node, '/api/u/:username/chat/completions', (call, c) => userChat(call, c.var.session, c.req.param('username') ?? ''));
+  addChatRoute(app, node, '/api/u/:username/chat/completions', (call, c) => userChat(call, c.var.session, c.req.param('username') ?? ''));
 }

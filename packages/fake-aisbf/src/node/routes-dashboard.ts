@@ -6,20 +6,20 @@ import type { Env, NodeContext } from './node-context.js';
 import { savingRoutes } from './routes-saving.js';
 import { readSession, type SessionData, sessionCookie } from './session-cookie.js';
 
-const LOGIN = '/dashboard/login';
-const STUDIO = { path: '/dashboard/api/studio/:rest{.+}', methods: ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'] };
+const LOGIN_PATH = '/dashboard/login';
+const STUDIO_ROUTE = { path: '/dashboard/api/studio/:rest{.+}', methods: ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'] };
 /** The lifetime of a session without "remember me". */
-const FORTNIGHT_SECONDS = 14 * 24 * 3600;
+const SESSION_LIFETIME_SECONDS = 14 * 24 * 3600;
 
-const now = (): number => Math.floor(Date.now() / 1000);
+const nowSeconds = (): number => Math.floor(Date.now() / 1000);
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 const sessionOf = (node: FakeNode, c: NodeContext): SessionData | undefined => {
-  const session = readSession(c.req.header('cookie') ?? '', node.config.sessionSecret, now());
+  const session = readSession(c.req.header('cookie') ?? '', node.config.sessionSecret, nowSeconds());
   return session?.['logged_in'] === true ? session : undefined;
 };
 
-/** Returns a redirect. The release builds its URL from the listening address, not from the Host header. */
+/** Returns a redirect. Real AISBF builds the URL from its listening address, not from the Host header. */
 function redirectTo(node: FakeNode, path: string, headers: Readonly<Record<string, string>> = {}): Response {
   const origin = `http://${node.config.aisbf.server.host}:${node.options.port}`;
   return new Response(null, { status: 303, headers: { location: `${origin}${path}`, vary: 'Cookie', ...headers } });
@@ -38,28 +38,33 @@ async function accountFor(node: FakeNode, username: string, password: string): P
 async function login(node: FakeNode, c: NodeContext): Promise<Response> {
   const form = new URLSearchParams(await c.req.text());
   const name = form.get('username') ?? '';
-  // The release trusts the first address in this header from any client.
+  // Real AISBF trusts the first address in this header from any client.
   const address = c.req.header('x-forwarded-for')?.split(',')[0]?.trim() ?? 'direct';
   if (node.loginFailures.isLocked(address, name))
-    return redirectTo(node, `${LOGIN}?error=Too+many+failed+attempts.+Please+wait+and+try+again.`);
+    return redirectTo(node, `${LOGIN_PATH}?error=Too+many+failed+attempts.+Please+wait+and+try+again.`);
   const account = await accountFor(node, name, form.get('password') ?? '');
   if (account === undefined) {
     node.loginFailures.note(address, name);
-    return redirectTo(node, `${LOGIN}?error=Invalid%20username%20or%20password`);
+    return redirectTo(node, `${LOGIN_PATH}?error=Invalid%20username%20or%20password`);
   }
   node.loginFailures.forget(address, name);
-  const session = { logged_in: true, ...account, remember_me: false, expires_at: now() + FORTNIGHT_SECONDS };
-  return redirectTo(node, '/dashboard', { 'set-cookie': sessionCookie(session, node.config.sessionSecret, now()) });
+  const session = { logged_in: true, ...account, remember_me: false, expires_at: nowSeconds() + SESSION_LIFETIME_SECONDS };
+  return redirectTo(node, '/dashboard', { 'set-cookie': sessionCookie(session, node.config.sessionSecret, nowSeconds()) });
 }
 
-/** The account in aisbf.json gets the statistics of the process, and a user gets personal ones. In the fake, all counts are 0. */
+/** Returns the response cache's statistics, all 0 in the fake. The admin account in aisbf.json has no user id and gets more fields than a user. */
 function statistics(node: FakeNode, session: SessionData): Readonly<Record<string, unknown>> {
   const { backend } = node.responses;
-  const counted = { enabled: backend !== 'off', hits: 0, misses: 0, hit_rate: 0, backend };
-  return session['user_id'] === null ? { ...counted, sets: 0, deletes: 0, errors: 0, current_size: 0 } : { ...counted, total_requests: 0 };
+  const commonFields = { enabled: backend !== 'off', hits: 0, misses: 0, hit_rate: 0, backend };
+  return session['user_id'] === null
+    ? { ...commonFields, sets: 0, deletes: 0, errors: 0, current_size: 0 }
+    : { ...commonFields, total_requests: 0 };
 }
 
-/** Clears the user's cached configuration. Releases then fail to rebuild it and return 500, but the next request rebuilds it anyway. */
+/**
+ * Clears the user's cached configuration. Releases with the known bug `reload-config-fails` then return 500, although the reload takes
+ * effect. With the injected fault `keeps-user-config`, nothing is cleared.
+ */
 function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
   const headers = { vary: 'Cookie' };
   if (typeof userId !== 'number') return Response.json({ error: 'Not authenticated' }, { status: 401, headers });
@@ -72,23 +77,22 @@ function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
   return Response.json({ error: `Failed to reload configuration: ${why}` }, { status: 500, headers });
 }
 
-/** Adds the parts of the dashboard that the fake supports: login, sessions and saving a user's configuration. They use cookies, not tokens. */
+/** Adds the dashboard routes that the fake node supports: login, sessions and saving a user's configuration. They use cookies, not tokens. */
 export function dashboardRoutes(app: Hono<Env>, node: FakeNode): void {
   const behindLogin = (c: NodeContext, response: (session: SessionData) => Response): Response => {
     const session = sessionOf(node, c);
-    return session === undefined ? redirectTo(node, LOGIN) : response(session);
+    return session === undefined ? redirectTo(node, LOGIN_PATH) : response(session);
   };
   const json = (body: unknown): Response => Response.json(body, { headers: { vary: 'Cookie' } });
   const page = (): Response => new Response('<!DOCTYPE html>', { headers: { 'content-type': 'text/html; charset=utf-8', vary: 'Cookie' } });
-  app.get(LOGIN, page);
-  app.post(LOGIN, (c) => login(node, c));
+  app.get(LOGIN_PATH, page);
+  app.post(LOGIN_PATH, (c) => login(node, c));
   app.get('/dashboard', (c) => behindLogin(c, page));
   app.get('/dashboard/api/auth-check', (c) => json({ authenticated: typeof sessionOf(node, c)?.['user_id'] === 'number' }));
   app.get('/dashboard/response-cache/stats', (c) => behindLogin(c, (session) => json(statistics(node, session))));
-  // The Allow header of a 405 lists these methods in the order in which they are added.
-  app.on([...methodOrder(STUDIO.methods, node.options.port)], STUDIO.path, (c) =>
-    behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })),
-  );
+  // A real process lists this route's methods in its own random order in the Allow header of a 405. `methodOrder` imitates that order.
+  const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
+  app.on(studioMethods, STUDIO_ROUTE.path, (c) => behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })));
   savingRoutes(app, node, (c) => sessionOf(node, c));
   app.post('/dashboard/user/reload-config', (c) => behindLogin(c, (session) => reload(node, session)));
 }

@@ -9,15 +9,16 @@ import * as user from './user-listings.js';
 
 const json = (body: unknown): Response => Response.json(body);
 
-function statusRoutes(app: Hono<Env>, node: FakeNode): void {
+function addStatusRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/', () => json(global.rootListing(node)));
   app.get('/health', () => json({ status: 'ok' }));
+  // With the switch `lacks-version`, the node imitates an old release that has no version endpoint.
   const versionPaths = node.quirks.has('lacks-version') ? [] : ['/version', '/api/version', '/v1/version'];
   for (const path of versionPaths) app.get(path, () => json({ version: node.options.release }));
   app.get('/api/v1/cache/stats', () => json({ status: 'unavailable' }));
 }
 
-function globalRoutes(app: Hono<Env>, node: FakeNode): void {
+function addGlobalRoutes(app: Hono<Env>, node: FakeNode): void {
   for (const path of ['/api/models', '/api/v1/models', '/v1/models', '/models', '/v1/chat/models']) {
     app.get(path, async () => json(await global.modelListing(node)));
   }
@@ -35,10 +36,11 @@ function globalRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/api/autoselect', () => json(routes.autoselectsListing(node)));
   for (const path of ['/api/autoselect/models', '/api/autoselections/models']) app.get(path, () => json(routes.autoselectsModels(node)));
   app.get('/api/autoselect/:id', (c) => json({ id: c.req.param('id'), ...routes.autoselectListing(node, c.req.param('id')) }));
+  // The id may name a provider, a rotation or an autoselect.
   app.get('/api/:id/models', async (c) => json(await modelsOf(node, c.req.param('id'))));
 }
 
-function userRoutes(app: Hono<Env>, node: FakeNode): void {
+function addUserRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/api/u/:username/models', async (c) => json(await user.userModels(node, c.var.session)));
   app.get('/api/u/:username/models/:id{.+}', async (c) => {
     const id = c.req.param('id');
@@ -50,11 +52,14 @@ function userRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/api/u/:username/providers/health', async (c) => json(await user.userProvidersHealth(node, c.var.session)));
   app.get('/api/u/:username/rotations', async (c) => json(await user.userRotations(node, c.var.session)));
   app.get('/api/u/:username/autoselects', async (c) => json(await user.userAutoselects(node, c.var.session)));
-  app.get('/api/u/:username/:word/models', async (c) => json(await user.userConfigModels(node, c.var.session, c.req.param('word'))));
+  app.get('/api/u/:username/:configType/models', async (c) =>
+    json(await user.userConfigModels(node, c.var.session, c.req.param('configType'))),
+  );
 }
 
+/** Adds the fake node's read-only routes: its status, and the listings of global and per-user models, providers, rotations and autoselects. */
 export function listingRoutes(app: Hono<Env>, node: FakeNode): void {
-  statusRoutes(app, node);
-  globalRoutes(app, node);
-  userRoutes(app, node);
+  addStatusRoutes(app, node);
+  addGlobalRoutes(app, node);
+  addUserRoutes(app, node);
 }

@@ -5,18 +5,21 @@ import { endpointOf, type FakeNode, splitModel } from './node.js';
 import type { Env, NodeContext } from './node-context.js';
 import { buildProvider } from './provider-handler.js';
 
-/** Maps each non-chat endpoint to the method that a released node calls for it. No provider class has these methods (docs/internals/aisbf 1.8). */
-const METHODS: Readonly<Record<string, string>> = {
+// This file imitates AISBF's endpoints for embeddings, audio and images. Most of them fail in real releases, with Python errors.
+
+/** The Python method that a real node calls for each endpoint. No provider class has these methods (see docs/internals/aisbf 1.8). */
+const PYTHON_METHOD_BY_PATH: Readonly<Record<string, string>> = {
   '/embeddings': 'handle_embeddings',
   '/audio/speech': 'handle_text_to_speech',
   '/images/generations': 'handle_image_generation',
 };
 
-const HANDLERS: Readonly<Record<string, string>> = { ollama: 'OllamaProviderHandler', kilo: 'KiloProviderHandler' };
+/** The Python class of each provider type, as error messages name it. */
+const PYTHON_CLASS_BY_TYPE: Readonly<Record<string, string>> = { ollama: 'OllamaProviderHandler', kilo: 'KiloProviderHandler' };
 /** The timeout of a forwarded request. */
 const TIMEOUT_MS = 300_000;
 
-const parse = (text: string): unknown => {
+const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch {
@@ -25,15 +28,15 @@ const parse = (text: string): unknown => {
 };
 
 async function bodyOf(c: NodeContext): Promise<JsonObject> {
-  const body = parse(await c.req.text());
+  const body = tryParseJson(await c.req.text());
   return isObject(body) ? body : {};
 }
 
-function providerAndModel(node: FakeNode, body: JsonObject): readonly [provider: string, model: string] {
+function requireProviderAndModel(node: FakeNode, body: JsonObject): readonly [provider: string, model: string] {
   const model = textOf(body['model']);
   const parts = model.includes('/') ? splitModel(node, model) : undefined;
   if (parts === undefined) throw new HttpError(400, "Model must be in format 'provider/model'");
-  // The release can choose a member of a rotation only for chats.
+  // Real AISBF can route through a rotation or an autoselect only for chats.
   if (/^(rotations?|autoselect(ions)?)$/.test(parts[0]))
     throw new Error("'RotationHandler' object has no attribute '_select_provider_and_model'");
   return parts;
@@ -43,26 +46,29 @@ function providerAndModel(node: FakeNode, body: JsonObject): readonly [provider:
 async function forward(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
   try {
     const response = await node.upstream.send({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
-    const content = parse(response.text);
+    const content = tryParseJson(response.text);
     return Response.json(content === undefined ? { detail: response.text } : content, { status: response.status });
   } catch (cause) {
     throw new HttpError(502, messageOf(cause), { cause });
   }
 }
 
-/** With the quirk `embeddings-fail`, this fails for every provider, and 3 such failures put a healthy provider into cooldown. */
-async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string, method: string): Promise<Response> {
+/** With the known bug `embeddings-fail`, this fails for every provider, and 3 such failures put a healthy provider into cooldown. */
+async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string, pythonMethod: string): Promise<Response> {
   const body = await bodyOf(c);
-  const [id, model] = providerAndModel(node, body);
+  const [id, model] = requireProviderAndModel(node, body);
   const config = node.config.providers.get(id);
   if (config === undefined) throw new HttpError(404, `Provider '${id}' not found`);
-  const provider = await buildProvider(node, id, null);
+  const noUser = null;
+  const provider = await buildProvider(node, id, noUser);
   if (provider.state.disabledReason()) throw new HttpError(503, 'Provider temporarily unavailable');
-  // Without the quirk, the request goes to the same provider endpoint as a chat.
-  if (!node.quirks.has('embeddings-fail'))
-    return forward(node, id, `${endpointOf(config).replace(/(\/v1)?\/*$/, '')}/v1${path}`, { ...body, model });
+  if (!node.quirks.has('embeddings-fail')) {
+    // Without the bug, the request goes to the same provider endpoint as a chat.
+    const baseUrl = endpointOf(config).replace(/(\/v1)?\/*$/, '');
+    return forward(node, id, `${baseUrl}/v1${path}`, { ...body, model });
+  }
   await provider.state.recordFailure();
-  throw new HttpError(500, `'${HANDLERS[config.type] ?? 'ProviderHandler'}' object has no attribute '${method}'`);
+  throw new HttpError(500, `'${PYTHON_CLASS_BY_TYPE[config.type] ?? 'ProviderHandler'}' object has no attribute '${pythonMethod}'`);
 }
 
 /** On a user's path, the request is simply forwarded, even to a global provider. */
@@ -70,7 +76,7 @@ async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): 
   const { userId } = c.var.session;
   if (userId === null) throw new HttpError(401, 'Authentication required.');
   const body = await bodyOf(c);
-  const [id, model] = providerAndModel(node, body);
+  const [id, model] = requireProviderAndModel(node, body);
   const provider = (await node.users.providers(userId)).get(id) ?? node.config.providers.get(id);
   if (provider === undefined) throw new HttpError(404, `Provider '${id}' not found`);
   return forward(node, id, `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`, { ...body, model });
@@ -78,14 +84,15 @@ async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): 
 
 /** Adds the routes for embeddings, speech, images and transcriptions. */
 export function mediaRoutes(app: Hono<Env>, node: FakeNode): void {
-  for (const [path, method] of Object.entries(METHODS)) {
+  for (const [path, method] of Object.entries(PYTHON_METHOD_BY_PATH)) {
     for (const base of ['/api/v1', '/api']) app.post(`${base}${path}`, (c) => handleGlobalRequest(node, c, path, method));
     app.post(`/api/u/:username${path}`, (c) => handleUserRequest(node, c, path));
   }
   for (const base of ['/api/v1', '/api']) {
     app.post(`${base}/audio/transcriptions`, async (c) => {
       const form = await c.req.parseBody();
-      providerAndModel(node, { model: textOf(form['model']) });
+      // A real node validates the model name, and then always fails with this Python error.
+      requireProviderAndModel(node, { model: textOf(form['model']) });
       throw new Error("'FormData' object does not support item assignment");
     });
   }

@@ -8,40 +8,41 @@ import type { SessionData } from './session-cookie.js';
 
 const KINDS: readonly UserConfigKind[] = ['provider', 'rotation', 'autoselect'];
 
-const response = (status: number, error?: string): Response =>
+const jsonResult = (status: number, error?: string): Response =>
   Response.json(error === undefined ? { success: true } : { success: false, error }, { status, headers: { vary: 'Cookie' } });
 
-/** Returns the id of the logged-in user, or an error response. The account in aisbf.json saves to files, which the fake does not support. */
-function userOf(session: SessionData | undefined): number | Response {
-  if (session === undefined) return response(401, 'Not authenticated');
+/** Only users in the database can save. The admin account in aisbf.json would save to files, which the fake node does not support. */
+function userIdOrErrorResponse(session: SessionData | undefined): number | Response {
+  if (session === undefined) return jsonResult(401, 'Not authenticated');
   const { user_id: userId } = session;
-  return typeof userId === 'number' ? userId : response(501, 'The fake saves for users of the database only');
+  return typeof userId === 'number' ? userId : jsonResult(501, 'The fake saves for users of the database only');
 }
 
 async function save(node: FakeNode, c: NodeContext, kind: UserConfigKind, userId: number): Promise<Response> {
   const body = z.looseObject({ [`${kind}_id`]: z.string().catch(''), config: z.unknown() }).parse(await c.req.json());
   const id = z.string().parse(body[`${kind}_id`]);
-  if (id === '') return response(400, `${kind}_id required`);
+  if (id === '') return jsonResult(400, `${kind}_id required`);
   await node.database.saveUserConfig(kind, userId, id, body['config'] ?? {});
-  return response(200);
+  return jsonResult(200);
 }
 
-/** Like the release, reports any error as a JSON response with status 500. */
-const guarded = (work: () => Promise<Response>): Promise<Response> => work().catch((error: unknown) => response(500, messageOf(error)));
+/** Like real AISBF, reports any error as a JSON response with status 500. */
+const withErrorResponse = (work: () => Promise<Response>): Promise<Response> =>
+  work().catch((error: unknown) => jsonResult(500, messageOf(error)));
 
 /** Adds the dashboard routes with which a user saves and deletes providers, rotations and autoselects in the database. */
 export function savingRoutes(app: Hono<Env>, node: FakeNode, sessionOf: (c: NodeContext) => SessionData | undefined): void {
   for (const kind of KINDS) {
     app.post(`/dashboard/api/${kind}`, (c) => {
-      const user = userOf(sessionOf(c));
-      return user instanceof Response ? user : guarded(() => save(node, c, kind, user));
+      const user = userIdOrErrorResponse(sessionOf(c));
+      return user instanceof Response ? user : withErrorResponse(() => save(node, c, kind, user));
     });
     app.delete(`/dashboard/api/${kind}/:id{.+}`, (c) => {
-      const user = userOf(sessionOf(c));
+      const user = userIdOrErrorResponse(sessionOf(c));
       if (user instanceof Response) return user;
-      return guarded(async () => {
+      return withErrorResponse(async () => {
         await node.database.deleteUserConfig(kind, user, c.req.param('id'));
-        return response(200);
+        return jsonResult(200);
       });
     });
   }

@@ -1,7 +1,10 @@
 import { type Column, playbookTables, releasedTables, type Table } from './tables.js';
 
+// This file generates the SQL that creates AISBF's tables, for MySQL or SQLite.
+
 type Dialect = 'mysql' | 'sqlite';
 
+/** The SQL type of each kind of column. A kind that is not listed, such as `int`, is already an SQL type. */
 const mysqlTypes: Readonly<Record<string, string>> = {
   id: 'int NOT NULL AUTO_INCREMENT PRIMARY KEY',
   flag: 'tinyint(1)',
@@ -46,14 +49,15 @@ function tableSql(table: Table, dialect: Dialect): string {
   return `CREATE TABLE IF NOT EXISTS \`${table.name}\` (${parts.join(', ')})`;
 }
 
-/** A release inserts this row at its first start. */
+/** Real AISBF inserts this row at its first start. The statement lacks its `INSERT` keywords, which depend on the dialect. */
 const freeTier = `INTO account_tiers (id, name, description, is_default, is_active)
   VALUES (1, 'Free Tier', 'Default free account tier with unlimited access', 1, 1)`;
 
-/** Returns the schema as separate statements, for drivers that run one at a time. */
+/** Returns the schema as separate statements. `contract` selects AISBF as released (`aisbf-0.99`) or as documented (`playbook`). */
 export function schemaStatements(contract: 'aisbf-0.99' | 'playbook', dialect: Dialect): readonly string[] {
   const tables = contract === 'playbook' ? playbookTables : releasedTables;
-  return [...tables.map((table) => tableSql(table, dialect)), `INSERT ${dialect === 'mysql' ? 'IGNORE' : 'OR IGNORE'} ${freeTier}`];
+  const insertIfMissing = dialect === 'mysql' ? 'INSERT IGNORE' : 'INSERT OR IGNORE';
+  return [...tables.map((table) => tableSql(table, dialect)), `${insertIfMissing} ${freeTier}`];
 }
 
 /**

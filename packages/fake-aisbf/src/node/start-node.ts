@@ -10,12 +10,12 @@ import { upstreamClient } from './upstream-client.js';
 
 /** Injects the fault `keeps-tokens`: a token that was accepted once stays valid, even after its row is changed or deleted. */
 export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(database: D): D {
-  const kept = new Map<string, TokenOwner>();
+  const ownersByToken = new Map<string, TokenOwner>();
   return {
     ...database,
     async tokenOwner(token) {
-      const owner = kept.get(token) ?? (await database.tokenOwner(token));
-      if (owner !== undefined) kept.set(token, owner);
+      const owner = ownersByToken.get(token) ?? (await database.tokenOwner(token));
+      if (owner !== undefined) ownersByToken.set(token, owner);
       return owner;
     },
   };
@@ -23,20 +23,24 @@ export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(databa
 
 export interface StartOptions {
   readonly options: FakeNodeOptions;
+  /** The known bugs of AISBF and the injected faults that the node imitates. */
   readonly quirks: ReadonlySet<SwitchId>;
   /** The folder that holds `.aisbf`. */
   readonly home: string;
   readonly log: (line: string) => void;
 }
 
-/** Reads the configuration and opens the database and both caches. As in a release, each silently falls back to local storage on failure. */
+/**
+ * Creates a fake node: reads its configuration and opens its database, general cache and response cache.
+ * As in real AISBF, each of the three silently falls back to local storage if its server is unavailable.
+ */
 export async function startNode({ options, quirks, home, log }: StartOptions): Promise<FakeNode> {
   const config = readNodeConfig(home, log);
-  const [opened, cache, responses] = await Promise.all([
+  const [plainDatabase, cache, responses] = await Promise.all([
     openDatabase({ config, contract: options.contract, neverOpensMysql: quirks.has('mysql-unusable'), log }),
     openCacheManager(config.aisbf.cache, log),
     openResponseCache(config.aisbf.response_cache, log),
   ]);
-  const database = quirks.has('keeps-tokens') ? keepingTokens(opened) : opened;
+  const database = quirks.has('keeps-tokens') ? keepingTokens(plainDatabase) : plainDatabase;
   return makeNode({ options, config, quirks, database, cache, responses, upstream: upstreamClient(), log });
 }

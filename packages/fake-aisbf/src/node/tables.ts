@@ -3,7 +3,7 @@
  * Both the MySQL schema and the SQLite fallback are generated from this data, so that they cannot drift apart.
  */
 
-/** `id` is the auto-increment primary key. schema-sql.ts maps each kind to an SQL type. */
+/** A column type that is independent of the database. `id` is the auto-increment primary key; `money`, `cost` and `fee` are decimals. */
 type Kind = 'id' | 'int' | 'flag' | 'double' | 'money' | 'cost' | 'fee' | 'time' | 'text' | 'long-text' | `varchar(${number})`;
 
 export interface Column {
@@ -23,31 +23,32 @@ export interface Table {
 }
 
 const id: Column = { name: 'id', kind: 'id' };
-const now = (name: string): Column => ({ name, kind: 'time', default: 'now' });
+const timeDefaultingToNow = (name: string): Column => ({ name, kind: 'time', default: 'now' });
 const time = (name: string): Column => ({ name, kind: 'time' });
-const varchar = (name: string, notNull = false): Column => ({ name, kind: 'varchar(255)', notNull });
-const number = (name: string, value?: number): Column => ({ name, kind: 'int', default: value });
+const varchar = (name: string): Column => ({ name, kind: 'varchar(255)', notNull: false });
+const requiredVarchar = (name: string): Column => ({ name, kind: 'varchar(255)', notNull: true });
+const int = (name: string, defaultValue?: number): Column => ({ name, kind: 'int', default: defaultValue });
 const requiredInt = (name: string): Column => ({ name, kind: 'int', notNull: true });
-const flag = (name: string, value: 0 | 1): Column => ({ name, kind: 'flag', default: value });
+const flag = (name: string, defaultValue: 0 | 1): Column => ({ name, kind: 'flag', default: defaultValue });
 
 const users: Table = {
   name: 'users',
   columns: [
     id,
-    varchar('username', true),
+    requiredVarchar('username'),
     varchar('email'),
     varchar('display_name'),
-    varchar('password_hash', true),
+    requiredVarchar('password_hash'),
     { name: 'role', kind: 'varchar(50)', default: 'user' },
     varchar('created_by'),
-    now('created_at'),
+    timeDefaultingToNow('created_at'),
     time('last_login'),
     flag('is_active', 1),
     flag('email_verified', 0),
     varchar('verification_token'),
     time('verification_token_expires'),
     time('last_verification_email_sent'),
-    number('tier_id', 1),
+    int('tier_id', 1),
     time('subscription_expires'),
     { name: 'stripe_customer_id', kind: 'varchar(100)' },
     varchar('reset_password_token'),
@@ -62,22 +63,22 @@ const accountTiers: Table = {
   name: 'account_tiers',
   columns: [
     id,
-    varchar('name', true),
+    requiredVarchar('name'),
     { name: 'description', kind: 'text' },
     { name: 'price_monthly', kind: 'money', default: 0 },
     { name: 'price_yearly', kind: 'money', default: 0 },
     flag('is_default', 0),
     flag('is_active', 1),
-    number('max_requests_per_day', -1),
-    number('max_requests_per_month', -1),
-    number('max_providers', -1),
-    number('max_rotations', -1),
-    number('max_autoselections', -1),
-    number('max_rotation_models', -1),
-    number('max_autoselection_models', -1),
+    int('max_requests_per_day', -1),
+    int('max_requests_per_month', -1),
+    int('max_providers', -1),
+    int('max_rotations', -1),
+    int('max_autoselections', -1),
+    int('max_rotation_models', -1),
+    int('max_autoselection_models', -1),
     flag('is_visible', 1),
-    now('created_at'),
-    now('updated_at'),
+    timeDefaultingToNow('created_at'),
+    timeDefaultingToNow('updated_at'),
     { name: 'market_fee_percentage', kind: 'fee', default: 10 },
   ],
   unique: [['name']],
@@ -88,10 +89,10 @@ const userApiTokens: Table = {
   columns: [
     id,
     requiredInt('user_id'),
-    varchar('token', true),
+    requiredVarchar('token'),
     { name: 'description', kind: 'text' },
     { name: 'scope', kind: 'varchar(10)', default: 'api' },
-    now('created_at'),
+    timeDefaultingToNow('created_at'),
     time('last_used'),
     flag('is_active', 1),
   ],
@@ -99,16 +100,16 @@ const userApiTokens: Table = {
   references: { user_id: 'users' },
 };
 
-/** user_providers, user_rotations and user_autoselects differ in one name only. */
+/** Defines user_providers, user_rotations or user_autoselects. These tables differ only in the name of the `key` column. */
 const userConfig = (table: string, key: string): Table => ({
   name: table,
   columns: [
     id,
     requiredInt('user_id'),
-    varchar(key, true),
+    requiredVarchar(key),
     { name: 'config', kind: 'text', notNull: true },
-    now('created_at'),
-    now('updated_at'),
+    timeDefaultingToNow('created_at'),
+    timeDefaultingToNow('updated_at'),
   ],
   unique: [['user_id', key]],
   references: { user_id: 'users' },
@@ -119,21 +120,21 @@ const usage: readonly Table[] = [
     name: 'token_usage',
     columns: [
       id,
-      number('user_id'),
-      varchar('provider_id', true),
-      varchar('model_name', true),
+      int('user_id'),
+      requiredVarchar('provider_id'),
+      requiredVarchar('model_name'),
       requiredInt('tokens_used'),
-      number('prompt_tokens'),
-      number('completion_tokens'),
+      int('prompt_tokens'),
+      int('completion_tokens'),
       { name: 'actual_cost', kind: 'cost' },
       flag('success', 1),
-      number('latency_ms'),
+      int('latency_ms'),
       varchar('error_type'),
-      number('token_id'),
+      int('token_id'),
       varchar('rotation_id'),
       varchar('autoselect_id'),
       { name: 'analytics_kind', kind: 'varchar(32)', default: 'execution' },
-      now('timestamp'),
+      timeDefaultingToNow('timestamp'),
     ],
   },
   {
@@ -141,11 +142,11 @@ const usage: readonly Table[] = [
     columns: [
       id,
       requiredInt('user_id'),
-      number('token_id'),
-      varchar('provider_id', true),
-      varchar('model_name', true),
+      int('token_id'),
+      requiredVarchar('provider_id'),
+      requiredVarchar('model_name'),
       requiredInt('tokens_used'),
-      now('timestamp'),
+      timeDefaultingToNow('timestamp'),
     ],
     references: { user_id: 'users', token_id: 'user_api_tokens' },
   },
@@ -154,18 +155,18 @@ const usage: readonly Table[] = [
 const providerStates: readonly Table[] = [
   {
     name: 'provider_manual_disabled',
-    columns: [id, number('user_id'), varchar('provider_id', true), now('updated_at')],
+    columns: [id, int('user_id'), requiredVarchar('provider_id'), timeDefaultingToNow('updated_at')],
     unique: [['user_id', 'provider_id']],
   },
   {
     name: 'provider_disabled_state',
     columns: [
       id,
-      number('user_id'),
-      varchar('provider_id', true),
+      int('user_id'),
+      requiredVarchar('provider_id'),
       { name: 'disabled_until', kind: 'double' },
       varchar('disable_reason'),
-      now('updated_at'),
+      timeDefaultingToNow('updated_at'),
     ],
     unique: [['user_id', 'provider_id']],
   },
@@ -178,25 +179,25 @@ const housekeeping: readonly Table[] = [
       id,
       { name: 'event_type', kind: 'varchar(64)', notNull: true },
       varchar('path'),
-      number('user_id'),
+      int('user_id'),
       varchar('username'),
       varchar('session_id'),
       { name: 'ip_address', kind: 'varchar(64)' },
       { name: 'country_code', kind: 'varchar(16)' },
       { name: 'method', kind: 'varchar(16)' },
-      number('status_code'),
+      int('status_code'),
       varchar('provider_id'),
       varchar('rotation_id'),
       varchar('autoselect_id'),
-      number('listing_id'),
-      number('target_user_id'),
+      int('listing_id'),
+      int('target_user_id'),
       { name: 'metadata', kind: 'text' },
-      now('created_at'),
+      timeDefaultingToNow('created_at'),
     ],
   },
   {
     name: 'admin_settings',
-    columns: [id, varchar('setting_key', true), { name: 'setting_value', kind: 'text' }, now('updated_at')],
+    columns: [id, requiredVarchar('setting_key'), { name: 'setting_value', kind: 'text' }, timeDefaultingToNow('updated_at')],
     unique: [['setting_key']],
   },
   {
@@ -206,14 +207,14 @@ const housekeeping: readonly Table[] = [
       requiredInt('user_id'),
       requiredInt('tier_id'),
       { name: 'status', kind: 'varchar(50)', default: 'active' },
-      now('start_date'),
+      timeDefaultingToNow('start_date'),
       time('end_date'),
       time('next_billing_date'),
       time('trial_end_date'),
-      number('payment_method_id'),
+      int('payment_method_id'),
       flag('auto_renew', 1),
-      now('created_at'),
-      now('updated_at'),
+      timeDefaultingToNow('created_at'),
+      timeDefaultingToNow('updated_at'),
     ],
     unique: [['user_id', 'tier_id']],
     references: { user_id: 'users', tier_id: 'account_tiers' },
@@ -233,14 +234,14 @@ export const releasedTables: readonly Table[] = [
   ...housekeeping,
 ];
 
-/** AISBF's runbook also reads `users.tier` and a table of providers, which no release has. */
+/** The tables of AISBF as its debugging playbook documents them. It also reads `users.tier` and a table of providers, which no release has. */
 export const playbookTables: readonly Table[] = [
   ...releasedTables.map((table) =>
     table.name === 'users' ? { ...table, columns: [...table.columns, { ...varchar('tier'), default: 'free' }] } : table,
   ),
   {
     name: 'providers',
-    columns: [id, varchar('name', true), { name: 'type', kind: 'varchar(50)', notNull: true }, flag('enabled', 1)],
+    columns: [id, requiredVarchar('name'), { name: 'type', kind: 'varchar(50)', notNull: true }, flag('enabled', 1)],
     unique: [['name']],
   },
 ];

@@ -23,16 +23,18 @@ export interface UpstreamCall {
   readonly timeoutMs: number;
 }
 
-/** The HTTP client with which the node calls providers. */
+/** The HTTP client with which the fake node calls its upstreams, the AI providers. */
 export interface UpstreamClient {
+  /** Sends the request and reads the whole response. */
   send(call: UpstreamCall): Promise<UpstreamResponse>;
+  /** Sends the request and returns as soon as the headers arrive, so that the body can be streamed. */
   open(call: UpstreamCall): Promise<UpstreamStream>;
   /** Waits before a call is repeated. */
   pause(ms: number): Promise<void>;
   close(): Promise<void>;
 }
 
-const headerOf =
+const createHeaderReader =
   (headers: Readonly<Record<string, string | string[] | undefined>>) =>
   (name: string): string | undefined => {
     const value = headers[name];
@@ -47,7 +49,7 @@ async function loadUndici() {
   return { request, dispatcher: new EnvHttpProxyAgent({ proxyTunnel: false }) };
 }
 
-/** Creates a client that uses the network. It honours HTTP_PROXY and http_proxy, with absolute-form requests. */
+/** Creates a client that uses the network. If HTTP_PROXY or http_proxy is set, it sends plain requests to that proxy, without a CONNECT tunnel. */
 export function upstreamClient(): UpstreamClient {
   let undici: ReturnType<typeof loadUndici> | undefined;
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {
@@ -64,7 +66,7 @@ export function upstreamClient(): UpstreamClient {
         headersTimeout: call.timeoutMs,
         bodyTimeout: call.timeoutMs,
       });
-      return { status: response.statusCode, body: response.body, header: headerOf(response.headers) };
+      return { status: response.statusCode, body: response.body, header: createHeaderReader(response.headers) };
     } catch (cause) {
       throw new UpstreamError(isTimeout(cause) ? 'Request timed out.' : 'All connection attempts failed', undefined, { cause });
     }

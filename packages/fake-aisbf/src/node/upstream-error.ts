@@ -14,7 +14,10 @@ export class UpstreamError extends Error {
 
 const NON_RETRYABLE_STATUSES = new Set([400, 401, 402, 403, 404, 405, 422]);
 
-/** Returns whether the provider rejected the request itself, so that a retry is useless. Without a status, the error's text is searched for one. */
+/**
+ * Returns whether the provider rejected the request itself, so that a retry is useless.
+ * If the error has no status, its message is searched for a status code.
+ */
 export function isNonRetryable(error: unknown): boolean {
   if (error instanceof UpstreamError && error.status !== undefined) return NON_RETRYABLE_STATUSES.has(error.status);
   const text = error instanceof Error ? error.message : String(error);

@@ -8,39 +8,39 @@ import {
 } from './config.js';
 import type { NodeDatabase, UserConfigKind, UserRow } from './database.js';
 
-type Parsed<T> = ReadonlyMap<string, T>;
+type ConfigsById<T> = ReadonlyMap<string, T>;
 
-function parseRows<T>(rows: readonly UserRow[], parse: (config: unknown) => T | undefined): Parsed<T> {
-  const all = new Map<string, T>();
+function parseRows<T>(rows: readonly UserRow[], parse: (config: unknown) => T | undefined): ConfigsById<T> {
+  const configs = new Map<string, T>();
   for (const row of rows) {
     const config = parse(row.config);
-    if (config !== undefined) all.set(row.id, config);
+    if (config !== undefined) configs.set(row.id, config);
   }
-  return all;
+  return configs;
 }
 
 /**
- * Caches each user's providers, rotations and autoselects at first use, separately for each kind. As on a released node, only a restart or
- * the user's own reload refreshes them (docs/internals/aisbf 8, user handler cache).
+ * Imitates AISBF's "user handlers", which cache each user's providers, rotations and autoselects at first use, separately for each kind.
+ * As on a real node, only a restart or the user's own reload refreshes the cache (see docs/internals/aisbf 8).
  */
 export class UserHandlers {
   private readonly rows = new Map<string, Promise<readonly UserRow[]>>();
 
   constructor(private readonly database: NodeDatabase) {}
 
-  async providers(userId: number): Promise<Parsed<ProviderConfig>> {
+  async providers(userId: number): Promise<ConfigsById<ProviderConfig>> {
     return parseRows(await this.cachedRows('provider', userId), parseUserProvider);
   }
 
-  async rotations(userId: number): Promise<Parsed<RotationConfig>> {
+  async rotations(userId: number): Promise<ConfigsById<RotationConfig>> {
     return parseRows(await this.cachedRows('rotation', userId), parseUserRotation);
   }
 
-  async autoselects(userId: number): Promise<Parsed<AutoselectConfig>> {
+  async autoselects(userId: number): Promise<ConfigsById<AutoselectConfig>> {
     return parseRows(await this.cachedRows('autoselect', userId), parseUserAutoselect);
   }
 
-  /** Clears the user's cache entries. @returns how many there were */
+  /** Clears the user's cache entries and returns how many there were. */
   forget(userId: number): number {
     const keys = [...this.rows.keys()].filter((key) => key.endsWith(`_${userId}`));
     for (const key of keys) this.rows.delete(key);

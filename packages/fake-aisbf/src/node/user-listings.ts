@@ -7,20 +7,21 @@ import { asJson, dumpProvider } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 import { autoselectListing } from './rotation-listings.js';
 
-// These functions build the listings below `/api/u/{username}`. Admin users also see the global configuration. Released nodes store users'
-// providers as dictionaries but read them as objects, so their type is "unknown" and their models are never listed.
+// These functions build the fake node's listings below `/api/u/{username}`. Admin users also see the global configuration.
+// One bug of real AISBF is imitated: it misreads users' own providers, so their type is "unknown" and their models are never listed.
 
 /** Thrown when a user's listing is requested while authentication is disabled. */
 export class NotAuthenticated extends Error {
   override readonly name = 'NotAuthenticated';
 }
 
-function userOf(session: Session): number {
+function requireUserId(session: Session): number {
   if (session.userId === null) throw new NotAuthenticated('Authentication required. Use a valid API token.');
   return session.userId;
 }
 
-const base = (kind: 'rotation' | 'autoselect', id: string): JsonObject => ({
+/** Returns the fields that every rotation or autoselect has in a list of models. */
+const commonModelFields = (kind: 'rotation' | 'autoselect', id: string): JsonObject => ({
   id: `${kind}/${id}`,
   object: 'model',
   created: unixNow(),
@@ -32,27 +33,27 @@ const base = (kind: 'rotation' | 'autoselect', id: string): JsonObject => ({
 async function adminModels(node: FakeNode, userId: number): Promise<readonly JsonObject[]> {
   const { rotations, autoselects } = node.config;
   return [
-    ...[...rotations].map(([id, { model_name }]) => ({ ...base('rotation', id), model_name, source: 'global' })),
+    ...[...rotations].map(([id, { model_name }]) => ({ ...commonModelFields('rotation', id), model_name, source: 'global' })),
     ...[...autoselects].map(([id, { model_name, description }]) => ({
-      ...base('autoselect', id),
+      ...commonModelFields('autoselect', id),
       model_name,
       description,
       source: 'global',
     })),
-    ...[...(await node.users.rotations(userId)).keys()].map((id) => ({ ...base('rotation', id), source: 'user_config' })),
-    ...[...(await node.users.autoselects(userId)).keys()].map((id) => ({ ...base('autoselect', id), source: 'user_config' })),
+    ...[...(await node.users.rotations(userId)).keys()].map((id) => ({ ...commonModelFields('rotation', id), source: 'user_config' })),
+    ...[...(await node.users.autoselects(userId)).keys()].map((id) => ({ ...commonModelFields('autoselect', id), source: 'user_config' })),
   ];
 }
 
-async function plainModels(node: FakeNode, userId: number): Promise<readonly JsonObject[]> {
+async function nonAdminModels(node: FakeNode, userId: number): Promise<readonly JsonObject[]> {
   const rotations = [...(await node.users.rotations(userId))].map(([id, config]) => ({
-    ...base('rotation', id),
+    ...commonModelFields('rotation', id),
     model_name: config.model_name || id,
     capabilities: asJson(config['capabilities'] ?? []),
     source: 'user_config',
   }));
   const autoselects = [...(await node.users.autoselects(userId))].map(([id, config]) => ({
-    ...base('autoselect', id),
+    ...commonModelFields('autoselect', id),
     model_name: config.model_name || id,
     description: config.description,
     capabilities: asJson(config['capabilities'] ?? []),
@@ -65,16 +66,17 @@ export async function userModels(
   node: FakeNode,
   session: Session,
 ): Promise<{ readonly object: 'list'; readonly data: readonly JsonObject[] }> {
-  const userId = userOf(session);
-  // The release creates all three handlers here, which also caches the user's providers.
+  const userId = requireUserId(session);
+  // A real node loads and caches the user's providers here too, although it does not list them.
   await node.users.providers(userId);
-  return { object: 'list', data: await (session.isAdmin ? adminModels(node, userId) : plainModels(node, userId)) };
+  return { object: 'list', data: await (session.isAdmin ? adminModels(node, userId) : nonAdminModels(node, userId)) };
 }
 
-const source = (session: Session, word: string): JsonObject => (session.isAdmin ? { source: word } : {});
+/** Only admins are told whether an entry is global or their own. */
+const ownSourceField = (session: Session): JsonObject => (session.isAdmin ? { source: 'user_config' } : {});
 
 export async function userProviders(node: FakeNode, session: Session): Promise<JsonObject> {
-  const userId = userOf(session);
+  const userId = requireUserId(session);
   const global = session.isAdmin ? [...node.config.providers] : [];
   const personal = [...(await node.users.providers(userId)).keys()];
   return {
@@ -84,15 +86,14 @@ export async function userProviders(node: FakeNode, session: Session): Promise<J
         return [id, { name, type, endpoint, models_count: models?.length ?? 0, config: dumpProvider(config), source: 'global' }] as const;
       }),
       ...personal.map(
-        (id) =>
-          [id, { name: id, type: 'unknown', endpoint: null, models_count: 0, config: {}, ...source(session, 'user_config') }] as const,
+        (id) => [id, { name: id, type: 'unknown', endpoint: null, models_count: 0, config: {}, ...ownSourceField(session) }] as const,
       ),
     ]),
   };
 }
 
 export async function userRotations(node: FakeNode, session: Session): Promise<JsonObject> {
-  const userId = userOf(session);
+  const userId = requireUserId(session);
   const global = session.isAdmin ? [...node.config.rotations] : [];
   const personal = [...(await node.users.rotations(userId))];
   return {
@@ -102,14 +103,14 @@ export async function userRotations(node: FakeNode, session: Session): Promise<J
       ),
       ...personal.map(([id, config]) => {
         const providers = asJson(config.providers);
-        return [id, { model_name: config.model_name || id, providers, ...source(session, 'user_config') }] as const;
+        return [id, { model_name: config.model_name || id, providers, ...ownSourceField(session) }] as const;
       }),
     ]),
   };
 }
 
 export async function userAutoselects(node: FakeNode, session: Session): Promise<JsonObject> {
-  const userId = userOf(session);
+  const userId = requireUserId(session);
   const global = session.isAdmin ? [...node.config.autoselects.keys()] : [];
   const personal = [...(await node.users.autoselects(userId))];
   return {
@@ -121,10 +122,7 @@ export async function userAutoselects(node: FakeNode, session: Session): Promise
       ...personal.map(([id, config]) => {
         const { model_name, description, fallback } = config;
         const models = asJson(config.available_models);
-        return [
-          id,
-          { model_name: model_name || id, description, fallback, available_models: models, ...source(session, 'user_config') },
-        ] as const;
+        return [id, { model_name: model_name || id, description, fallback, available_models: models, ...ownSourceField(session) }] as const;
       }),
     ]),
   };
@@ -164,21 +162,22 @@ async function autoselectModels(node: FakeNode, userId: number): Promise<readonl
   );
 }
 
-/** `GET /api/u/{u}/{word}/models`. An unknown `word` is rejected before any of the user's configuration is read. */
-export async function userConfigModels(node: FakeNode, session: Session, word: string): Promise<JsonObject> {
-  const userId = userOf(session);
-  if (word === 'providers') {
+/** Returns the body of `GET /api/u/{username}/{configType}/models`. An unknown type is rejected before any configuration is read. */
+export async function userConfigModels(node: FakeNode, session: Session, configType: string): Promise<JsonObject> {
+  const userId = requireUserId(session);
+  if (configType === 'providers') {
+    // The result is unused, but the call fills the cache as on a real node.
     await node.users.providers(userId);
     return { data: [] };
   }
-  if (word === 'rotations') return { data: await rotationModels(node, userId) };
-  if (word === 'autoselects') return { data: await autoselectModels(node, userId) };
+  if (configType === 'rotations') return { data: await rotationModels(node, userId) };
+  if (configType === 'autoselects') return { data: await autoselectModels(node, userId) };
   throw new HttpError(400, "Invalid config type. Use 'providers', 'rotations', or 'autoselects'");
 }
 
-/** Global providers show as errors: a user's handler does not find them. */
+/** Returns the health of the global providers and the user's own. Global ones show as errors, because they are looked up among the user's. */
 export async function userProvidersHealth(node: FakeNode, session: Session): Promise<JsonObject> {
-  const userId = userOf(session);
+  const userId = requireUserId(session);
   const health: Record<string, JsonObject> = {};
   for (const id of [...node.config.providers.keys(), ...(await node.users.providers(userId)).keys()]) {
     try {

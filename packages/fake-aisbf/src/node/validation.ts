@@ -3,8 +3,9 @@ import { isList, isObject, type Json, type JsonObject } from './json.js';
 import { repr } from './python.js';
 import { findJsonFault } from './python-json.js';
 
-// This file imitates Pydantic's validation of a chat request, including the errors in a 422 response.
+// This file imitates how real AISBF validates a chat request with Pydantic, including the errors in a 422 response.
 
+/** One error in Pydantic's format. `loc` is the path to the invalid value, and `ctx` holds further details. */
 interface ValidationIssue {
   readonly type: string;
   readonly loc: readonly (string | number)[];
@@ -35,6 +36,7 @@ function checkString(object: JsonObject, key: string, loc: ValidationIssue['loc'
   return typeof value === 'string' ? [] : [notText([...loc, key], value)];
 }
 
+/** A message's content may have one of 3 types. Pydantic reports an error for each type that the value fails to match. */
 function checkContent(value: Json | undefined, loc: ValidationIssue['loc']): ValidationIssue[] {
   if (value === undefined || value === null || typeof value === 'string' || isList(value)) return [];
   return [notText([...loc, 'str'], value), notList([...loc, 'list[dict[any,any]]'], value), notList([...loc, 'list[any]'], value)];
@@ -66,19 +68,20 @@ function checkNumber(body: JsonObject, key: string, kind: 'float' | 'int'): Vali
   const value = body[key];
   if (value === undefined || value === null || typeof value === 'number') return [];
   const loc = ['body', key];
-  const word = kind === 'float' ? 'number' : 'integer';
-  if (typeof value !== 'string') return [{ type: `${kind}_type`, loc, msg: `Input should be a valid ${word}`, input: value }];
+  const typeName = kind === 'float' ? 'number' : 'integer';
+  if (typeof value !== 'string') return [{ type: `${kind}_type`, loc, msg: `Input should be a valid ${typeName}`, input: value }];
   if (value.trim() !== '' && Number.isFinite(Number(value))) return [];
   return [
     {
       type: `${kind}_parsing`,
       loc,
-      msg: `Input should be a valid ${word}, unable to parse string as ${kind === 'float' ? 'a' : 'an'} ${word}`,
+      msg: `Input should be a valid ${typeName}, unable to parse string as ${kind === 'float' ? 'a' : 'an'} ${typeName}`,
       input: value,
     },
   ];
 }
 
+/** Converts a value as leniently as Pydantic does. A missing value is false; an invalid one is undefined. */
 function toBoolean(value: Json | undefined): boolean | undefined {
   if (value === undefined || value === null) return false;
   if (typeof value === 'boolean') return value;
@@ -112,23 +115,32 @@ function toRequest(body: JsonObject): ChatRequest {
   };
 }
 
-const refused = (detail: readonly ValidationIssue[], body: Json): Validated => ({
+const rejection = (detail: readonly ValidationIssue[], body: Json): Validated => ({
   ok: false,
-  body: { detail: detail.map((complaint) => ({ ...complaint })), body },
+  body: { detail: detail.map((issue) => ({ ...issue })), body },
 });
 
-/** Parses and validates a chat request. @param strict false for routes that accept any object (`/api/{provider}/chat/completions`) */
+/**
+ * Parses and validates a chat request. A rejection echoes the body, in Python's notation where it is not an object or a string.
+ * @param strict false for routes that accept any object (`/api/{provider}/chat/completions`)
+ */
 export function validateChat(raw: string, strict = true): Validated {
-  if (raw === '') return refused([missing(['body'], null)], 'None');
-  const fault = findJsonFault(raw);
-  if (fault) {
-    const complaint = { type: 'json_invalid', loc: ['body', fault.at], msg: 'JSON decode error', input: {}, ctx: { error: fault.message } };
-    return refused([complaint], raw);
+  if (raw === '') return rejection([missing(['body'], null)], 'None');
+  const syntaxError = findJsonFault(raw);
+  if (syntaxError) {
+    const issue = {
+      type: 'json_invalid',
+      loc: ['body', syntaxError.at],
+      msg: 'JSON decode error',
+      input: {},
+      ctx: { error: syntaxError.message },
+    };
+    return rejection([issue], raw);
   }
   const body: Json = JSON.parse(raw);
   if (!isObject(body)) {
     const msg = strict ? 'Input should be a valid dictionary or object to extract fields from' : 'Input should be a valid dictionary';
-    return refused(
+    return rejection(
       [{ type: strict ? 'model_attributes_type' : 'dict_type', loc: ['body'], msg, input: body }],
       typeof body === 'string' ? body : repr(body),
     );
@@ -142,5 +154,5 @@ export function validateChat(raw: string, strict = true): Validated {
         ...checkStream(body),
       ]
     : [];
-  return issues.length > 0 ? refused(issues, body) : { ok: true, request: toRequest(body) };
+  return issues.length > 0 ? rejection(issues, body) : { ok: true, request: toRequest(body) };
 }

@@ -2,7 +2,7 @@ import cluster from 'node:cluster';
 import { once } from 'node:events';
 import process from 'node:process';
 
-/** Returns the number of workers to fork. As in uvicorn, `WEB_CONCURRENCY` sets it, and with 1 the process serves requests itself. */
+/** Returns the number of worker processes to fork, or 0 if this process serves requests itself. As in uvicorn, `WEB_CONCURRENCY` sets it. */
 export function workersToStart(): number {
   const workers = Number(process.env['WEB_CONCURRENCY'] ?? 1);
   return cluster.isPrimary && workers > 1 ? workers : 0;

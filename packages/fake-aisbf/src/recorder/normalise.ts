@@ -1,5 +1,7 @@
 import { type RecordedResponse, secretWords } from './recording.js';
 
+// This file removes everything from a real node's response that varies between runs, so that recordings can be compared.
+
 /** This value replaces every Unix timestamp (in seconds) in a response. */
 export const placeholderTime = 1_700_000_000;
 
@@ -19,10 +21,12 @@ export function recordedHeaders(headers: Iterable<readonly [string, string]>): R
 }
 
 /**
- * Replaces the secret and variable parts of a text: provider addresses, tokens, and
- * - Unix times of this century as they stand in ids and numbers -> 1700000000 (10 digits starting with 17, 18 or 19)
- * - remaining cooldown seconds between 280 and 300 -> 299, up to 7 (after a 429 with Retry-After: 7) -> 6
- * - `effective_context`, the prompt counted by a tokenizer -> 1
+ * Replaces the secret and variable parts of a text with fixed values:
+ * - Provider addresses and tokens become placeholders.
+ * - Unix times (10 digits that start with 17, 18 or 19) become `placeholderTime`.
+ * - The remaining time of a provider's default cooldown (280 to 300 s) becomes 299 s.
+ * - The remaining time after a 429 with `Retry-After: 7` (0 to 7 s) becomes 6 s.
+ * - `effective_context`, the prompt's size as a tokenizer counts it, becomes 1.
  */
 export function scrubText(text: string, hosts: HostNames): string {
   let scrubbed = text;
@@ -32,11 +36,11 @@ export function scrubText(text: string, hosts: HostNames): string {
     .replace(/\b1[789]\d{8}(?:\.\d+)?\b/g, String(placeholderTime))
     .replace(/\b(?:2[89]\d|300)s\b/g, '299s')
     .replace(/\banother [0-7]s\b/g, 'another 6s')
-    .replace(/("effective_context": ?)\d+/g, '$11');
+    .replace(/(?<key>"effective_context": ?)\d+/g, '$<key>1');
 }
 
 /** A race in the released node decides whether a stream that fails immediately has `Vary: Cookie`, so that value is dropped. */
-function withoutCookie(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+function withoutVaryCookie(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return headers['vary'] === 'Origin, Cookie' ? { ...headers, vary: 'Origin' } : headers;
 }
 
@@ -50,7 +54,7 @@ export function normalise(response: {
 }): RecordedResponse {
   const text = scrubText(response.text, response.hosts);
   const { status, contentType } = response;
-  const headers = contentType.startsWith('text/event-stream') ? withoutCookie(response.headers) : response.headers;
+  const headers = contentType.startsWith('text/event-stream') ? withoutVaryCookie(response.headers) : response.headers;
   // A response to HEAD has a content type but no body.
   if (contentType.startsWith('application/json') && text !== '') return { status, contentType, headers, json: JSON.parse(text) };
   return { status, contentType, headers, body: text };

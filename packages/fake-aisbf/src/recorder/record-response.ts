@@ -5,7 +5,8 @@ import { authorization, type RecordedResponse, type Row } from './recording.js';
 const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
 
 /**
- * Sends one request of a recording to a node and returns the normalised response.
+ * Sends one request (`row`) to a real node and returns the response in the normalised form in which it is recorded.
+ * @param hosts the providers' addresses, each with the placeholder that replaces it
  * @throws if the node does not respond within 2 minutes (a failing rotation can take 30 seconds)
  */
 export async function recordResponseTo(url: string, row: Row, hosts: HostNames): Promise<RecordedResponse> {

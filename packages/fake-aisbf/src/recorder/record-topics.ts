@@ -7,11 +7,16 @@ import { recordResponseTo } from './record-response.js';
 import type { Recording, Topic } from './recording.js';
 import { topics } from './topics/registry.js';
 
+/** The options of `fake-aisbf record`, which saves a real node's responses to topics: named lists of related requests. */
 export interface RecordOptions {
   readonly url: string;
+  /** The output folder. */
   readonly out: string;
+  /** The providers' addresses, which are replaced by placeholders in the recordings. */
   readonly upstream: readonly string[];
+  /** A shell command that resets the node before each topic. */
   readonly fresh?: string;
+  /** The names of the topics to record. By default, all topics that need no special configuration of the node are recorded. */
   readonly topic: readonly string[];
 }
 
@@ -29,7 +34,10 @@ async function record(topic: Topic, options: RecordOptions, hosts: HostNames): P
   return recordings;
 }
 
-/** Records each selected topic (a list of related requests) into its own file. @throws if no topic matches */
+/**
+ * Records each selected topic into its own file.
+ * @throws if no topic matches
+ */
 export async function recordTopics(options: RecordOptions): Promise<void> {
   const hosts: HostNames = options.upstream.map((address, index) => [address, `upstream-${index + 1}.invalid`] as const);
   const chosen = topics.filter((topic) => (options.topic.length === 0 ? topic.needs === undefined : options.topic.includes(topic.name)));

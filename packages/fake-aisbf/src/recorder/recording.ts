@@ -17,16 +17,17 @@ export interface RecordedRequest {
 
 export interface RecordedResponse {
   readonly status: number;
-  /** As sent, '' where the node sent none. */
+  /** The Content-Type header, or '' if the node sent none. */
   readonly contentType: string;
   /** Only the compared headers, in lower case and sorted. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Exactly one of these two: the parsed body where it is JSON, else its text. */
+  /** The parsed body, if it is JSON. */
   readonly json?: unknown;
+  /** The text of the body, if it is not JSON. */
   readonly body?: string;
 }
 
-/** The credentials that a request can use. Each name stands for a token of the recording cluster and the header that carries it. */
+/** The names of the credentials that a request can use. Each stands for a token of the cluster on which recordings are made, and for its header. */
 export const bearers = [
   'none',
   'wrong',
@@ -71,7 +72,7 @@ export function authorization(bearer: Bearer): Readonly<Record<string, string>> 
   return { authorization: `Bearer ${tokens[bearer]}` };
 }
 
-/** Every token that must not show in a recording. */
+/** Every token that must not appear in a recording. `sk-stub` is the providers' API key. */
 export const secretWords: readonly string[] = [...new Set(Object.values(tokens)), 'sk-stub'].filter((token) => token !== '');
 
 /** A request that is to be recorded. */
@@ -83,7 +84,7 @@ export interface Row extends RecordedRequest {
 export interface Topic {
   readonly name: string;
   readonly about: string;
-  /** How the node must differ from the recording cluster's; such topics are recorded only when named. */
+  /** Describes any special configuration that the node needs. A topic with this field is recorded only if it is requested by name. */
   readonly needs?: string;
   readonly rows: readonly Row[];
 }

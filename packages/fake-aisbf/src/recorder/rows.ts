@@ -1,14 +1,16 @@
 import type { Bearer, Row } from './recording.js';
 
-/** Defines a GET request to record. The id describes the case. */
+// These helpers define rows: the requests that the recorder sends to a real node. `id` describes the case, and `bearer` names the token.
 export const get = (id: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: 'GET', path, bearer });
 
+/** Defines a request with any HTTP method and no body. */
 export const method = (id: string, verb: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: verb, path, bearer });
 
-interface Chat {
+interface ChatOptions {
   readonly path?: string;
   readonly bearer?: Bearer;
   readonly content?: unknown;
+  /** Additional fields of the request body. */
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
@@ -16,7 +18,7 @@ interface Chat {
 export const chat = (
   id: string,
   model: string,
-  { path = '/api/v1/chat/completions', bearer = 'global', content = id, more = {} }: Chat = {},
+  { path = '/api/v1/chat/completions', bearer = 'global', content = id, more = {} }: ChatOptions = {},
 ): Row => ({
   id,
   method: 'POST',
@@ -33,6 +35,7 @@ export const post = (id: string, path: string, body: unknown, bearer: Bearer = '
   body,
 });
 
+/** Defines a POST whose body is sent as it is, so that it can be invalid JSON. */
 export const postText = (id: string, path: string, text: string, bearer: Bearer = 'global'): Row => ({
   id,
   method: 'POST',

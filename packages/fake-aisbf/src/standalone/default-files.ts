@@ -1,5 +1,7 @@
 import type { NodeFiles } from '../node/config.js';
 
+// This file builds the default configuration of a standalone fake node, in the format of AISBF's configuration files.
+
 const MODEL = 'chat-model';
 /** The provider with the highest weight is preferred. The other takes over when it fails. */
 const PROVIDERS = [
@@ -9,8 +11,8 @@ const PROVIDERS = [
 const ROTATION = 'chat';
 const DEFAULT_MODELS = [...PROVIDERS.map(({ id }) => `${id}/${MODEL}`), `rotation/${ROTATION}`, 'autoselect/auto'];
 
-/** A provider with OpenAI's protocol, which released nodes can also stream from. */
-const provider = (id: string, models: readonly string[]) => ({
+/** Configures a provider. AISBF's type `kilo` uses OpenAI's protocol, and its streams work in every release. */
+const providerConfig = (id: string, models: readonly string[]) => ({
   id,
   name: id,
   type: 'kilo',
@@ -19,19 +21,22 @@ const provider = (id: string, models: readonly string[]) => ({
   models: models.map((name) => ({ name })),
 });
 
-const rotation = (id: string) => ({
+/** Configures a rotation, which sends each request to one of the default providers. */
+const rotationConfig = (id: string) => ({
   model_name: id,
   providers: PROVIDERS.map(({ id: provider_id, weight }) => ({ provider_id, models: [{ name: MODEL, weight }] })),
 });
 
-const autoselect = (id: string) => ({
+/** Configures an autoselect, in which a model chooses where a request goes. Here the default rotation is the only choice. */
+const autoselectConfig = (id: string) => ({
   model_name: id,
   description: `Requests of ${id}`,
   fallback: ROTATION,
   available_models: [{ model_id: ROTATION, description: 'Every request', priority: 0 }],
 });
 
-function split(model: string): readonly [kind: string, name: string] {
+/** Splits `prefix/name`. The prefix is `rotation`, `autoselect` or a provider's id. */
+function splitModel(model: string): readonly [kind: string, name: string] {
   const [, kind, name] = /^([^/]+)\/(.+)$/.exec(model) ?? [];
   if (kind === undefined || name === undefined)
     throw new Error(`Failed to add the model ${model}: it has no slash. Please write provider/model, rotation/ID or autoselect/ID.`);
@@ -44,16 +49,16 @@ function split(model: string): readonly [kind: string, name: string] {
  * @throws if a model name has no slash
  */
 export function defaultFiles(more: readonly string[]): NodeFiles {
-  const models = [...new Set([...DEFAULT_MODELS, ...more])].map(split);
-  const named = (wanted: string): readonly string[] => models.filter(([kind]) => kind === wanted).map(([, name]) => name);
+  const models = [...new Set([...DEFAULT_MODELS, ...more])].map(splitModel);
+  const namesWithPrefix = (wanted: string): readonly string[] => models.filter(([kind]) => kind === wanted).map(([, name]) => name);
   const providers = new Set(models.map(([kind]) => kind).filter((kind) => kind !== 'rotation' && kind !== 'autoselect'));
   return {
     aisbf: { auth: { enabled: true } },
-    providers: { providers: Object.fromEntries([...providers].map((id) => [id, provider(id, named(id))])) },
-    rotations: { rotations: Object.fromEntries(named('rotation').map((id) => [id, rotation(id)])) },
-    autoselect: Object.fromEntries(named('autoselect').map((id) => [id, autoselect(id)])),
+    providers: { providers: Object.fromEntries([...providers].map((id) => [id, providerConfig(id, namesWithPrefix(id))])) },
+    rotations: { rotations: Object.fromEntries(namesWithPrefix('rotation').map((id) => [id, rotationConfig(id)])) },
+    autoselect: Object.fromEntries(namesWithPrefix('autoselect').map((id) => [id, autoselectConfig(id)])),
   };
 }
 
 /** Returns the configuration of a user's personal provider. */
-export const ownProvider = (id: string) => provider(id, [MODEL]);
+export const ownProvider = (id: string) => providerConfig(id, [MODEL]);

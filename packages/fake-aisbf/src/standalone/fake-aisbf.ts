@@ -2,19 +2,21 @@ import type { Behaviour } from '../upstreams/behaviour.js';
 import type { ScriptRule } from '../upstreams/script.js';
 import type { ProviderRequest } from './hosted-providers.js';
 
+// These are the public types of the fake AISBF node that users start in their own tests.
+
 /** All options are optional. By default, the node imitates the default release and has two providers, a rotation and an autoselect. */
 export interface FakeAisbfOptions {
   /** Default: a free port. */
   readonly port?: number | undefined;
-  /** The release to behave like. Default: the one that `releases/` marks. */
+  /** The AISBF version to behave like. Default: the one that is marked as the default in `releases/`. */
   readonly release?: string | undefined;
-  /** `aisbf-0.99` is the released software (default), `playbook` the documented one. */
+  /** Whether to behave like AISBF as released (`aisbf-0.99`, the default) or as documented (`playbook`). */
   readonly contract?: 'aisbf-0.99' | 'playbook' | undefined;
   /** Additional models, as the client names them: `rotation/support`, `autoselect/coding`, `openai/gpt-5`. */
   readonly models?: readonly string[] | undefined;
   /**
-   * A folder with the configuration of a node in `.aisbf`, used instead of the default one. Its providers are replaced by fake ones, its
-   * database and Redis are not used, and nothing is written there.
+   * A folder whose `.aisbf` subfolder holds a node's configuration, to use instead of the default one. The configured providers are
+   * replaced by fake ones, the configured database and Redis are not used, and nothing is written to the folder.
    */
   readonly home?: string | undefined;
   /** Seconds that a provider is skipped after three failures. Default: as configured, which is 300. */
@@ -35,7 +37,7 @@ export interface ClientOptions {
   readonly apiKey: string;
 }
 
-/** What a test can read and change in a fake node, whether a server or msw serves it. */
+/** What a test can read and change in a fake node, whether it is served over HTTP or through msw (Mock Service Worker). */
 export interface FakeNodeControls {
   /** The node's address, without a trailing slash. */
   readonly url: string;

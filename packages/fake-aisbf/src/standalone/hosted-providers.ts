@@ -25,18 +25,18 @@ export interface HostedProviders {
   script(rules: readonly ScriptRule[]): void;
 }
 
-interface Hosted {
+interface HostedProvider {
   readonly state: ProviderState;
   respond(request: Request): Promise<Response>;
 }
 
-function hosted(id: string): Hosted {
+function createHostedProvider(id: string): HostedProvider {
   const state = new ProviderState(id);
   return { state, respond: responder(state) };
 }
 
 /** After the node is closed, calls never settle. An error would make the node fail over to another provider. */
-const never = <T>(): Promise<T> => new Promise(() => undefined);
+const neverSettle = <T>(): Promise<T> => new Promise(() => undefined);
 
 const connectionLostError = (cause: unknown) =>
   new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
@@ -62,12 +62,13 @@ export interface HostOptions {
   readonly log: (line: string) => void;
 }
 
+/** Creates a fake provider for each id, and the client through which the fake node calls them without using the network. */
 export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders {
-  const providers = new Map(ids.map((id) => [id, hosted(id)]));
+  const providers = new Map(ids.map((id) => [id, createHostedProvider(id)]));
   const requests: ProviderRequest[] = [];
   const closed = new AbortController();
 
-  const providerOf = (id: string): Hosted => {
+  const findProvider = (id: string): HostedProvider => {
     const found = providers.get(id);
     if (found === undefined)
       throw new Error(
@@ -77,8 +78,8 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
   };
 
   const open = async ({ provider, url, method, headers = {}, body, timeoutMs }: UpstreamCall): Promise<UpstreamStream> => {
-    if (closed.signal.aborted) return never();
-    const { state, respond } = providerOf(provider);
+    if (closed.signal.aborted) return neverSettle();
+    const { state, respond } = findProvider(provider);
     if (state.behaviour.kind === 'refuse') throw new UpstreamError('All connection attempts failed');
     const text = body === undefined ? null : JSON.stringify(body);
     // A configuration may leave the address of a provider empty.
@@ -89,7 +90,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     }
     const signal = AbortSignal.any([closed.signal, AbortSignal.timeout(timeoutMs)]);
     const response = await respond(new Request(address, { method, headers, body: text, signal }));
-    if (closed.signal.aborted) return never();
+    if (closed.signal.aborted) return neverSettle();
     if (signal.aborted) throw new UpstreamError('Request timed out.');
     return streamOf(response);
   };
@@ -98,7 +99,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     requests,
     behave(behaviour, provider) {
       const valid = parseBehaviour(behaviour);
-      const chosen = provider === undefined ? [...providers.values()] : [providerOf(provider)];
+      const chosen = provider === undefined ? [...providers.values()] : [findProvider(provider)];
       for (const { state } of chosen) state.behave(valid);
     },
     script(rules) {

@@ -37,7 +37,7 @@ const USER = { name: 'alice', token: 'alice-token', provider: 'personal' } as co
 const ignore = (): void => undefined;
 
 /** Reads the configuration and applies the options to it. */
-function configOf(options: FakeAisbfOptions): NodeConfig {
+function buildConfig(options: FakeAisbfOptions): NodeConfig {
   const { cooldownSeconds, requestsPerMinute, responseCache } = options;
   const config = readConfig(options);
   const { auth, cache, response_cache, client_rate_limiting } = config.aisbf;
@@ -61,10 +61,11 @@ function configOf(options: FakeAisbfOptions): NodeConfig {
 }
 
 /** Creates a node whose database and caches are in memory. */
-async function nodeOf(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
+async function createNode(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
   const { port = 0, release = DEFAULT_RELEASE, contract = 'aisbf-0.99', log = ignore } = options;
   if (valid(release) === null)
     throw new Error(`Failed to behave like release ${release}: it is not a version number. Please write it as ${DEFAULT_RELEASE}.`);
+  // No quirk (known bug) is added or removed, so the node has exactly those of its release.
   const nodeOptions = { port, release, contract, quirk: [], noQuirk: [] };
   const [sql, cache, responses] = await Promise.all([
     openSqlite(IN_MEMORY, contract),
@@ -77,23 +78,26 @@ async function nodeOf(options: FakeAisbfOptions, config: NodeConfig, providers: 
   return makeNode({ options: nodeOptions, config, quirks, database, cache, responses, upstream: providers.client, log });
 }
 
-/** A node with its providers in this process. A server or msw hands it the requests. */
+/** A fake node with its providers in this process. An HTTP server or msw (Mock Service Worker) passes requests to `respond`. */
 export interface InProcessNode extends Omit<FakeNodeControls, 'url' | 'clientOptions'> {
   respond(request: Request): Promise<Response>;
   /** Ends the calls to providers and closes the database. */
   close(): Promise<void>;
 }
 
-/** @throws if an option is invalid or the configuration cannot be read */
+/**
+ * Creates a fake node that needs no server, database or network.
+ * @throws if an option is invalid or the configuration cannot be read
+ */
 export async function openInProcessNode(options: FakeAisbfOptions): Promise<InProcessNode> {
-  const config = configOf(options);
+  const config = buildConfig(options);
   let isClosed = false;
   const log = (line: string): void => {
     if (!isClosed) options.log?.(line);
   };
   const pause = options.retryDelays === true ? (ms: number) => sleep(ms, undefined, { ref: false }) : async () => undefined;
   const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], pause, log });
-  const node = await nodeOf({ ...options, log }, config, providers);
+  const node = await createNode({ ...options, log }, config, providers);
   const { data } = await modelListing(node);
   const respond = fetchOf(makeApp(node));
   return {

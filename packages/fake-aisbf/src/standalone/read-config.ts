@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { type NodeConfig, readNodeFiles, toNodeConfig } from '../node/config.js';
 import { defaultFiles } from './default-files.js';
 
+/** Selects a fake node's configuration: the one in the folder `home`, or the default one with additional `models`. */
 export interface ConfigChoice {
   readonly home?: string | undefined;
   readonly models?: readonly string[] | undefined;

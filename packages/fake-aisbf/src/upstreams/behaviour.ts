@@ -1,8 +1,11 @@
 import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
 
+// This file defines the schemas with which fake AI providers are configured and inspected.
+
 /** How a fake provider responds to completions. Only `refuse` also affects model listings. */
 export const behaviourSchema = z.discriminatedUnion('kind', [
+  /** Responds normally. */
   z.strictObject({ kind: z.literal('answer') }),
   /** Returns the same text for every prompt, like a model that ignores its instructions. */
   z.strictObject({ kind: z.literal('same-text'), text: z.string().optional() }),
@@ -12,8 +15,9 @@ export const behaviourSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('broken-json') }),
   /** Cuts the response off in the middle, whether it is streamed or not. */
   z.strictObject({ kind: z.literal('truncated-stream') }),
+  /** Reports that many tokens as used. */
   z.strictObject({ kind: z.literal('usage'), totalTokens: z.int().positive() }),
-  /** Closes the port. The next behaviour reopens the same port. */
+  /** Closes the port. Setting any other behaviour reopens the same port. */
   z.strictObject({ kind: z.literal('refuse') }),
 ]);
 export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
@@ -45,7 +49,7 @@ export function parseBehaviour(behaviour: unknown): Behaviour {
   throw new Error(`Failed to set the behaviour ${kind}: ${problems}. Please pass an object of the form { ${fields} }.`, { cause: error });
 }
 
-/** The variants of a successful response that real providers produce. A provider's dialect is independent of its behaviour. */
+/** A dialect is a variant of a successful response that some real providers produce. It is set independently of the behaviour. */
 export const dialectSchema = z.enum([
   'plain',
   'reasoning',
@@ -65,7 +69,7 @@ export type Dialect = z.infer<typeof dialectSchema>;
 /** A request that a provider received. */
 export const upstreamRequestSchema = z.object({
   path: z.string(),
-  /** Null where the request names none. */
+  /** Null if the request names no model. */
   model: z.string().nullable(),
   /** The keys of its JSON body, which show what a node passed on. */
   fields: z.array(z.string()),
@@ -74,7 +78,7 @@ export const upstreamRequestSchema = z.object({
 });
 export type UpstreamRequest = Readonly<z.infer<typeof upstreamRequestSchema>>;
 
-/** The control API's report on one provider. */
+/** What the HTTP API that controls the fake providers reports about one of them. */
 export const providerReportSchema = z.object({
   port: z.number(),
   /** The number of completion and embedding requests so far. */
@@ -83,6 +87,6 @@ export const providerReportSchema = z.object({
 });
 export type ProviderReport = z.infer<typeof providerReportSchema>;
 
-/** The providers' process writes this to a file once all its ports are open. */
+/** The ports of the control API and of each provider. The process that runs them writes this to a file once all are open. */
 export const portsSchema = z.object({ control: z.number(), providers: z.record(z.string(), z.number()) });
 export type Ports = z.infer<typeof portsSchema>;

@@ -2,6 +2,7 @@ import { type Completion, firstChoice, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { matchingRules, type ScriptRule } from './script.js';
 
+/** What a fake provider replies to a chat: a text or a tool call. */
 export interface ChatAnswer {
   /** The message, or the arguments of the tool call as JSON. */
   readonly text: string;
@@ -10,8 +11,8 @@ export interface ChatAnswer {
 }
 
 /**
- * A scripted model calls only a tool that it was offered, so a test notices when `tools` get lost on the way. It does not answer a
- * tool's result with another call, which would keep an agent in its loop.
+ * Returns whether a tool call from the test's script (its list of prepared replies) may be used. The request must offer the tool, so that
+ * a test notices when `tools` get lost on the way. A tool's result never gets another call, which would keep an agent in its loop.
  */
 function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Completion): boolean {
   return tools.includes(tool) && toolChoice !== 'none' && !endsWithToolResult;
@@ -24,26 +25,29 @@ function scriptedAnswer({ text, json, toolCall }: ScriptRule, request: Completio
   return { tool: toolCall.name, text: JSON.stringify(toolCall.arguments ?? {}) };
 }
 
+/** Returns the tool call that the request's `tool_choice` demands, if any. */
 function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
   if (toolChoice === 'auto' || toolChoice === 'none') return undefined;
   const tool = toolChoice === 'required' ? tools[0] : tools.find((name) => name === toolChoice.function.name);
   return tool === undefined ? undefined : { tool, text: '{}' };
 }
 
-/** Decides what a fake provider replies to a chat. `number` counts its completions, from 1. */
-export function chatAnswer(state: ProviderState, number: number, request: Completion): ChatAnswer {
-  // An autoselect's selection prompt quotes the client's prompt, so the script must not be applied to it.
-  const choice = firstChoice(request.text);
-  if (choice !== undefined) {
-    return { text: wordToRepeat(request.text) ?? `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>` };
+/** Decides what a fake provider replies to a chat. `completionNumber` counts the provider's completions, from 1. */
+export function chatAnswer(state: ProviderState, completionNumber: number, request: Completion): ChatAnswer {
+  // For an "autoselect", AISBF asks a model to choose one of several offered models. That selection prompt quotes the client's prompt, so
+  // the script must not be applied to it. `state.select` is the choice that a test has set.
+  const firstOfferedModel = firstChoice(request.text);
+  if (firstOfferedModel !== undefined) {
+    const selection = `<aisbf_model_autoselection>${state.select ?? firstOfferedModel}</aisbf_model_autoselection>`;
+    return { text: wordToRepeat(request.text) ?? selection };
   }
   if (state.behaviour.kind === 'same-text') return { text: state.behaviour.text ?? 'Certainly. Here is what you wanted.' };
-  // The checker identifies responses by a repeated word, so a broad script rule must not replace it.
+  // aisbf-check identifies responses by asking the model to repeat a word, so a broad script rule must not replace that word.
   const word = wordToRepeat(request.text);
   if (word !== undefined) return { text: word };
   const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })
     .map((rule) => scriptedAnswer(rule, request))
     .find((answer) => answer !== undefined);
-  const greeting = `hello from ${state.name} n=${number} model=${request.model}`;
+  const greeting = `hello from ${state.name} n=${completionNumber} model=${request.model}`;
   return scripted ?? forcedCall(request) ?? { text: greeting };
 }

@@ -27,22 +27,26 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     await (behaviour.kind === 'refuse' ? found.server.refuse() : found.server.open());
     return context.body(null, 204);
   });
+  // Sets the model that the provider names when AISBF asks it to choose one for an autoselect.
   app.put('/providers/:name/select', async (context) => {
     const found = providers.get(context.req.param('name'));
     if (found === undefined) return context.notFound();
     found.state.select = z.object({ modelId: z.string().nullable() }).parse(await context.req.json()).modelId;
     return context.body(null, 204);
   });
+  // Sets the variant of the response format that all providers use.
   app.put('/dialect', async (context) => {
     const { dialect } = z.object({ dialect: dialectSchema }).parse(await context.req.json());
     for (const { state } of providers.values()) state.dialect = dialect;
     return context.body(null, 204);
   });
+  // Sets the rules that decide what all providers reply.
   app.put('/script', async (context) => {
     const script = scriptSchema.parse(await context.req.json());
     for (const { state } of providers.values()) state.script = script;
     return context.body(null, 204);
   });
+  // Makes all providers respond normally again. The dialect and the script are kept.
   app.post('/revert', async (context) => {
     for (const { state, server } of providers.values()) {
       state.behave({ kind: 'answer' });

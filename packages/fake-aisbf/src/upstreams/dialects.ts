@@ -1,11 +1,14 @@
 import type { Dialect } from './behaviour.js';
 import { type CompletionContent, type OpenaiForm, ollama, openaiIn, type Protocol, sse } from './response.js';
 
-const THOUGHT = '<think>\n好的, überlegen 🤔\n</think>\n\n';
-const FILTERS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
+// A dialect makes a fake provider imitate the response format of some real providers, such as Azure or a reasoning model.
+
+/** The reasoning that some models put before their reply. It includes non-ASCII characters, as real reasoning may. */
+const THINK_BLOCK = '<think>\n好的, überlegen 🤔\n</think>\n\n';
+const AZURE_FILTER_RESULTS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
 const TOOL = { id: 'call_1', type: 'function' } as const;
 
-/** The answer is a call of the tool `name`. A stream sends the name first, then the arguments in pieces. */
+/** Returns the format of a response that calls the tool `name`. A stream sends the name first, then the arguments word by word. */
 function toolCallForm(name: string, argumentsOf: (text: string) => string): OpenaiForm {
   return {
     finish: 'tool_calls',
@@ -19,7 +22,10 @@ function toolCallForm(name: string, argumentsOf: (text: string) => string): Open
   };
 }
 
-/** A dialect imitates the response format of some real providers. This table lists how each differs from plain OpenAI responses. */
+/**
+ * How each dialect differs from plain OpenAI responses. `finish` is the finish reason, `deltas` are the chunks of a stream, and `pieces`
+ * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textIn`.
+ */
 const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   plain: {},
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
@@ -31,20 +37,28 @@ const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   'fractional-usage': {
     usage: (usage) => ({ ...usage, completion_tokens: usage.completion_tokens + 0.5, total_tokens: usage.total_tokens + 0.5 }),
   },
-  azure: { pieces: (all) => [sse({ id: '', object: '', created: 0, model: '', choices: [], prompt_filter_results: FILTERS }), ...all] },
+  azure: {
+    pieces: (events) => [
+      sse({ id: '', object: '', created: 0, model: '', choices: [], prompt_filter_results: AZURE_FILTER_RESULTS }),
+      ...events,
+    ],
+  },
   aggregator: {
     fields: { model: 'maker/model-2026-01-01', provider: 'Maker' },
     usage: (usage) => ({ ...usage, cost: 0.000_12 }),
     usageInOwnChunk: true,
-    pieces: (all) => [': PROCESSING\n\n', ...all],
+    pieces: (events) => [': PROCESSING\n\n', ...events],
   },
   'constant-id': { fields: { id: 'chatcmpl-local' } },
-  'one-piece': { deltas: (content) => [{ content }], pieces: (all) => [all.join('')] },
+  'one-piece': { deltas: (content) => [{ content }], pieces: (events) => [events.join('')] },
 };
 
 const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({ model, response: text, done: true }) };
 
-/** @param tool the tool that the answer calls, with its text as the arguments */
+/**
+ * Returns the formatter of responses for a dialect of the OpenAI or Ollama protocol.
+ * @param tool if given, the response calls this tool, and the response's text becomes the call's arguments
+ */
 export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
   if (name === 'openai') return openaiIn({ ...FORMS[dialect], ...(tool === undefined ? {} : toolCallForm(tool, (text) => text)) });
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
@@ -53,11 +67,12 @@ export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: s
 /** Returns the text as a model of that dialect would write it, in either protocol. */
 export function textIn(dialect: Dialect, text: CompletionContent['text']): string {
   if (dialect === 'empty') return '';
-  return dialect === 'think-tags' ? `${THOUGHT}${text}` : text;
+  return dialect === 'think-tags' ? `${THINK_BLOCK}${text}` : text;
 }
 
-/** A model with hidden reasoning returns no text because it has used all the tokens that a short chat allows. */
+/** The dialect `empty` imitates a model that returns no text because its hidden reasoning used up this many tokens. */
 const HIDDEN_REASONING_TOKENS = 64;
 
+/** Returns the token counts that a model of that dialect would report. */
 export const usageIn = (dialect: Dialect, usage: CompletionContent['usage']): CompletionContent['usage'] =>
   dialect === 'empty' ? { ...usage, completion: Math.max(usage.completion, HIDDEN_REASONING_TOKENS) } : usage;

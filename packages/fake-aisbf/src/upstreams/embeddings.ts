@@ -12,20 +12,21 @@ const requestSchema = z.looseObject({
   encoding_format: z.enum(['float', 'base64']).catch('float'),
 });
 
-/** Equal texts get equal vectors. The values are multiples of 1/128, which survive the 32-bit floats of base64 unchanged. */
+/** Derives a vector from the text's hash, so equal texts get equal vectors. Its values are multiples of 1/128, which 32-bit floats hold exactly. */
 function vectorOf(text: string, size: number): readonly number[] {
   return Array.from(createHash('shake128', { outputLength: size }).update(text).digest(), (byte) => byte / 128 - 1);
 }
 
 const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32Array(vector).buffer).toString('base64');
 
-/** The body of the response to an embeddings request, without its usage: one vector for each input. */
+/** Returns a fake provider's response to an embeddings request, without the usage: one vector for each input. */
 export function embeddingList(state: ProviderState, body: unknown): object {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
   const data = input.map((text, index) => {
+    // A rule in the test's script can prescribe the vector or its size.
     const rule = matchingRules(state.script ?? [], { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
-    const wanted = rule?.embedding ?? { size: dimensions };
-    const vector = Array.isArray(wanted) ? wanted : vectorOf(text, wanted.size);
+    const vectorOrSize = rule?.embedding ?? { size: dimensions };
+    const vector = Array.isArray(vectorOrSize) ? vectorOrSize : vectorOf(text, vectorOrSize.size);
     // OpenAI's SDKs request base64 by default.
     return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };
   });

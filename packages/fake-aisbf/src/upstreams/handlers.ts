@@ -6,6 +6,9 @@ import { firstChoice, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { type CompletionContent, inPieces, type Protocol } from './response.js';
 
+// This file handles the HTTP requests to a fake AI provider. The provider's `behaviour` decides whether it responds normally or fails, and
+// its `dialect` decides which real provider's response format it imitates.
+
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
@@ -16,9 +19,9 @@ function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
     http.get('*/models', () =>
       HttpResponse.json({ object: 'list', data: MODELS.map((id) => ({ id, object: 'model', created: 1, owned_by: state.name })) }),
     ),
-    http.post('*/api/generate', ({ request }) => complete(state, request, 'ollama')),
-    http.post('*/chat/completions', ({ request }) => complete(state, request, 'openai')),
-    http.post('*/embeddings', ({ request }) => embed(state, request)),
+    http.post('*/api/generate', ({ request }) => handleCompletion(state, request, 'ollama')),
+    http.post('*/chat/completions', ({ request }) => handleCompletion(state, request, 'openai')),
+    http.post('*/embeddings', ({ request }) => handleEmbeddings(state, request)),
   ];
 }
 
@@ -31,16 +34,17 @@ export function responder(state: ProviderState): (request: Request) => Promise<R
   };
 }
 
-async function complete(state: ProviderState, request: Request, name: 'openai' | 'ollama'): Promise<Response> {
+async function handleCompletion(state: ProviderState, request: Request, protocolName: 'openai' | 'ollama'): Promise<Response> {
   const completion = readCompletion(await request.json().catch(() => undefined));
   const { model, stream, text } = completion;
   const number = state.nextNumber();
-  const refused = await delayOrReject(state, request);
-  if (refused !== undefined) return refused;
-  // An autoselect's selection prompt always gets a plain response: no operator would select routes with a model that returns no usable text.
-  const dialect = firstChoice(text) === undefined ? (state.dialect ?? 'plain') : 'plain';
+  const errorResponse = await delayOrReject(state, request);
+  if (errorResponse !== undefined) return errorResponse;
+  // AISBF's own prompt that asks for a choice of model always gets the plain dialect: no operator would use a model with unusable replies for it.
+  const isSelectionPrompt = firstChoice(text) !== undefined;
+  const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');
   const answer = chatAnswer(state, number, completion);
-  const protocol = protocolIn(dialect, name, answer.tool);
+  const protocol = protocolIn(dialect, protocolName, answer.tool);
   const content: CompletionContent = {
     provider: state.name,
     number,
@@ -50,18 +54,21 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
   };
   const { kind } = state.behaviour;
   if (kind === 'broken-json') return malformedResponse(stream, protocol);
-  const cut = kind === 'truncated-stream';
-  if (stream) return new HttpResponse(inPieces(protocol.stream(content), cut), { headers: { 'content-type': protocol.streamType } });
-  if (!cut) return HttpResponse.json(protocol.whole(content));
-  const whole = JSON.stringify(protocol.whole(content));
-  return new HttpResponse(inPieces([whole.slice(0, 10), whole.slice(10, 20)], true), { headers: { 'content-type': 'application/json' } });
+  const isTruncated = kind === 'truncated-stream';
+  if (stream)
+    return new HttpResponse(inPieces(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
+  if (!isTruncated) return HttpResponse.json(protocol.whole(content));
+  const body = JSON.stringify(protocol.whole(content));
+  const startOfBody = [body.slice(0, 10), body.slice(10, 20)];
+  return new HttpResponse(inPieces(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
 }
 
-async function embed(state: ProviderState, request: Request): Promise<Response> {
+async function handleEmbeddings(state: ProviderState, request: Request): Promise<Response> {
   const body: unknown = await request.json().catch(() => undefined);
+  // This counts the request. An embedding has no use for the number.
   state.nextNumber();
-  const refused = await delayOrReject(state, request);
-  if (refused !== undefined) return refused;
+  const errorResponse = await delayOrReject(state, request);
+  if (errorResponse !== undefined) return errorResponse;
   const { prompt } = usageOf(state);
   return HttpResponse.json({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }

@@ -22,13 +22,14 @@ for (const name of names) {
   providers.set(name, { state, server: await startProvider(state) });
 }
 
-const received = getRequestListener(controlApp(providers).fetch);
-const control = createServer((request, response) => void received(request, response));
-control.listen(0, LOOPBACK);
-await once(control, 'listening');
+// The lab configures and inspects the providers through this HTTP API.
+const controlListener = getRequestListener(controlApp(providers).fetch);
+const controlServer = createServer((request, response) => void controlListener(request, response));
+controlServer.listen(0, LOOPBACK);
+await once(controlServer, 'listening');
 
 const ports: Ports = {
-  control: portOf(control.address()),
+  control: portOf(controlServer.address()),
   providers: Object.fromEntries([...providers].map(([name, { server }]) => [name, server.port])),
 };
 // The rename is atomic, so a reader never sees a partial file.

@@ -13,9 +13,11 @@ const completionSchema = z.looseObject({
   tool_choice: toolChoiceSchema,
 });
 
+/** A parsed completion request. */
 export interface Completion {
   readonly model: string;
   readonly stream: boolean;
+  /** The prompt and the text of all messages, joined by line breaks. */
   readonly text: string;
   /** The names of the tools that the request offers. */
   readonly tools: readonly string[];
@@ -44,15 +46,15 @@ export function readCompletion(body: unknown): Completion {
   };
 }
 
-const LIST = /<aisbf_autoselect_list>(.*?)<\/aisbf_autoselect_list>/gs;
+const MODEL_LIST = /<aisbf_autoselect_list>(.*?)<\/aisbf_autoselect_list>/gs;
 const MODEL_ID = /<model_id>(.*?)<\/model_id>/s;
 
 /**
- * Returns the first model offered in an autoselect's selection prompt, or undefined for any other prompt.
- * It reads the last list, because the instructions before it contain an example list.
+ * For an "autoselect", AISBF sends a prompt that asks for a choice among listed models. This returns the first model offered in such a
+ * prompt, or undefined for any other prompt. It reads the last list, because the instructions before it contain an example list.
  */
 export function firstChoice(text: string): string | undefined {
-  const list = [...text.matchAll(LIST)].at(-1)?.[1];
+  const list = [...text.matchAll(MODEL_LIST)].at(-1)?.[1];
   return list === undefined ? undefined : MODEL_ID.exec(list)?.[1]?.trim();
 }
 

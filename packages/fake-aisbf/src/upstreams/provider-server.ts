@@ -10,28 +10,31 @@ import type { ProviderState } from './provider-state.js';
 /** The HTTP server of one fake provider. Its port stays reserved while it refuses connections. */
 export interface ProviderServer {
   readonly port: number;
+  /** Accepts connections again. */
   open(): Promise<void>;
+  /** Closes all connections and refuses new ones. */
   refuse(): Promise<void>;
 }
 
+/** Starts a fake provider's server on a free loopback port. */
 export async function startProvider(state: ProviderState): Promise<ProviderServer> {
   const listener = providerListener(state);
   let server: Server | undefined = await listen(listener, 0);
-  let hold: PortHold | undefined;
+  let portReservation: PortHold | undefined;
   const port = portOf(server.address());
   return {
     port,
     async open() {
       server ??= await listen(listener, port);
-      hold?.release();
-      hold = undefined;
+      portReservation?.release();
+      portReservation = undefined;
     },
     async refuse() {
       if (server === undefined) return;
       server.close();
       server.closeAllConnections();
       server = undefined;
-      hold = await holdPort(port);
+      portReservation = await holdPort(port);
     },
   };
 }
@@ -46,7 +49,7 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
 /** Returns a Node.js request listener that records each request and responds as the provider. */
 export function providerListener(state: ProviderState): RequestListener {
   const respond = responder(state);
-  const response = async (request: Request): Promise<Response> => {
+  const recordAndRespond = async (request: Request): Promise<Response> => {
     const { pathname } = new URL(request.url);
     const body: unknown = await request
       .clone()
@@ -57,6 +60,6 @@ export function providerListener(state: ProviderState): RequestListener {
     return respond(request);
   };
   // The adapter must not replace the global Request and Response, because msw compares with the native classes.
-  const listener = getRequestListener(response, { overrideGlobalObjects: false });
+  const listener = getRequestListener(recordAndRespond, { overrideGlobalObjects: false });
   return (request, response) => void listener(request, response);
 }

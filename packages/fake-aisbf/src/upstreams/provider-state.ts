@@ -8,12 +8,14 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The state of one fake provider: how it responds, and the requests that it has received. */
 export class ProviderState {
   readonly name: string;
-  /** The model that it chooses for an autoselect. If null, it chooses the first model offered in the prompt. */
+  /** The model that the provider names when AISBF asks it to choose one. If null, it chooses the first model offered in the prompt. */
   select: string | null = null;
-  /** The default is `plain`. */
+  /** The variant of the response format. The default is `plain`. */
   dialect?: Dialect;
+  /** Rules that prescribe the replies to certain requests. */
   script?: readonly ScriptRule[];
   #behaviour: Behaviour = { kind: 'answer' };
+  /** It is aborted when the behaviour changes, which ends all calls of `wait`. */
   #changed = new AbortController();
   #count = 0;
   readonly #requests: UpstreamRequest[] = [];
@@ -26,6 +28,7 @@ export class ProviderState {
     return this.#behaviour;
   }
 
+  /** The number of completion and embedding requests so far. */
   get count(): number {
     return this.#count;
   }
@@ -41,12 +44,13 @@ export class ProviderState {
     this.#changed = new AbortController();
   }
 
-  /** @returns the number of this completion, from 1 */
+  /** Counts a completion or embedding request and returns its number, from 1. */
   nextNumber(): number {
     this.#count += 1;
     return this.#count;
   }
 
+  /** Records a received request. Only the most recent ones are kept. */
   note(request: UpstreamRequest): void {
     this.#requests.push(request);
     if (this.#requests.length > MAX_REQUESTS_KEPT) this.#requests.shift();

@@ -1,8 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+// This file formats a fake provider's completions in the OpenAI and Ollama protocols.
+
 /** The content of a completion, independent of the protocol. */
 export interface CompletionContent {
   readonly provider: string;
+  /** Counts the provider's completions, from 1. */
   readonly number: number;
   readonly model: string;
   readonly text: string;
@@ -11,6 +14,7 @@ export interface CompletionContent {
 
 /** Formats a completion in a provider's protocol, as one JSON body or as the lines of a stream. */
 export interface Protocol {
+  /** The content type of a streamed response. */
   readonly streamType: string;
   whole(content: CompletionContent): Readonly<Record<string, unknown>>;
   stream(content: CompletionContent): readonly string[];
@@ -19,18 +23,20 @@ export interface Protocol {
 /** The delay is long enough to distinguish a buffered stream from one that is forwarded chunk by chunk. */
 const BETWEEN_CHUNKS_MS = 50;
 
+/** Formats one server-sent event. */
 export const sse = (data: unknown) => `data: ${typeof data === 'string' ? data : JSON.stringify(data)}\n\n`;
-const line = (data: unknown) => `${JSON.stringify(data)}\n`;
-const words = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
-const seconds = () => Math.floor(Date.now() / 1000);
+const jsonLine = (data: unknown) => `${JSON.stringify(data)}\n`;
+const splitIntoWords = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
+const nowSeconds = () => Math.floor(Date.now() / 1000);
 
 /** The ways in which a provider's responses differ from plain OpenAI responses. */
 export interface OpenaiForm {
+  /** The finish reason. The default is `stop`. */
   readonly finish?: string;
   /** Extra fields for the completion and for each chunk. */
   readonly fields?: object;
   message?(text: string): object;
-  /** Default: a message for each word. */
+  /** Splits the text into the deltas of a stream. By default, each word is one delta. */
   deltas?(text: string): readonly object[];
   usage?(usual: ReturnType<typeof openaiUsage>): object | undefined;
   readonly usageInOwnChunk?: true;
@@ -38,30 +44,33 @@ export interface OpenaiForm {
   pieces?(events: readonly string[]): readonly string[];
 }
 
+/** Returns the OpenAI protocol with the differences that `form` describes. */
 export function openaiIn(form: OpenaiForm): Protocol {
   const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = form;
-  const head = ({ provider, number, model }: CompletionContent, object: string) => ({
+  const commonFields = ({ provider, number, model }: CompletionContent, object: string) => ({
     id: `chatcmpl-${provider}-${number}`,
     object,
-    created: seconds(),
+    created: nowSeconds(),
     model,
     ...form.fields,
   });
   return {
     streamType: 'text/event-stream',
     whole: (completion) => ({
-      ...head(completion, 'chat.completion'),
+      ...commonFields(completion, 'chat.completion'),
       choices: [{ index: 0, message: { role: 'assistant', ...message(completion.text) }, finish_reason: finish }],
       usage: usage(openaiUsage(completion.usage)),
     }),
     stream(completion) {
       const chunk = (delta: object, reason: string | null, more: object = {}) =>
-        sse({ ...head(completion, 'chat.completion.chunk'), choices: [{ index: 0, delta, finish_reason: reason }], ...more });
-      const deltas = form.deltas?.(completion.text) ?? words(completion.text).map(message);
-      const parts = deltas.map((delta, index) => chunk(index === 0 ? { role: 'assistant', ...delta } : delta, null));
-      const used = { usage: usage(openaiUsage(completion.usage)) };
-      const ending = form.usageInOwnChunk ? [chunk({}, finish), chunk({}, null, { choices: [], ...used })] : [chunk({}, finish, used)];
-      return pieces([...parts, ...ending, sse('[DONE]')]);
+        sse({ ...commonFields(completion, 'chat.completion.chunk'), choices: [{ index: 0, delta, finish_reason: reason }], ...more });
+      const deltas = form.deltas?.(completion.text) ?? splitIntoWords(completion.text).map(message);
+      const contentChunks = deltas.map((delta, index) => chunk(index === 0 ? { role: 'assistant', ...delta } : delta, null));
+      const usageField = { usage: usage(openaiUsage(completion.usage)) };
+      const ending = form.usageInOwnChunk
+        ? [chunk({}, finish), chunk({}, null, { choices: [], ...usageField })]
+        : [chunk({}, finish, usageField)];
+      return pieces([...contentChunks, ...ending, sse('[DONE]')]);
     },
   };
 }
@@ -76,8 +85,8 @@ export const ollama: Protocol = {
     eval_count: usage.completion,
   }),
   stream: ({ model, text, usage }) => [
-    ...words(text).map((response) => line({ model, response, done: false })),
-    line({ model, response: '', done: true, prompt_eval_count: usage.prompt, eval_count: usage.completion }),
+    ...splitIntoWords(text).map((response) => jsonLine({ model, response, done: false })),
+    jsonLine({ model, response: '', done: true, prompt_eval_count: usage.prompt, eval_count: usage.completion }),
   ],
 };
 
@@ -85,10 +94,12 @@ function openaiUsage({ prompt, completion }: CompletionContent['usage']) {
   return { prompt_tokens: prompt, completion_tokens: completion, total_tokens: prompt + completion };
 }
 
-/** Returns a body that is sent piece by piece. With `cut`, the connection breaks after 2 pieces. */
+const PIECES_BEFORE_CUT = 2;
+
+/** Returns a body that is sent piece by piece. With `cut`, the connection breaks after the first pieces. */
 export function inPieces(pieces: readonly string[], cut: boolean): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
-  const queue = [...pieces.slice(0, cut ? 2 : undefined)];
+  const queue = cut ? pieces.slice(0, PIECES_BEFORE_CUT) : [...pieces];
   return new ReadableStream({
     async pull(controller) {
       const piece = queue.shift();

@@ -1,13 +1,15 @@
 import { z } from 'zod';
 
+// A script is a list of rules with which a test sets what fake providers reply. Each rule has an optional condition and one reply.
+
 const MAX_EMBEDDING_SIZE = 16_384;
-const ANSWERS = ['text', 'json', 'toolCall', 'embedding'] as const;
+const REPLY_KEYS = ['text', 'json', 'toolCall', 'embedding'] as const;
 
 const conditionSchema = z.strictObject({
   provider: z.string().optional(),
   /** The model as the provider receives it, without the provider's prefix. */
   model: z.string().optional(),
-  /** A part of any message of a chat, or of the input of an embedding. */
+  /** A substring of any message of a chat, or of the input of an embedding. */
   contains: z.string().optional(),
 });
 
@@ -17,16 +19,16 @@ const ruleSchema = z
   .strictObject({
     when: conditionSchema.optional(),
     text: z.string().optional(),
-    /** The answer's text is this value as JSON. */
+    /** The provider replies with this value, serialised as JSON. */
     json: z.json().optional(),
     toolCall: z.strictObject({ name: z.string(), arguments: z.record(z.string(), z.json()).optional() }).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
   })
-  .refine((rule) => ANSWERS.filter((key) => rule[key] !== undefined).length === 1, {
-    error: `a rule needs exactly one of ${ANSWERS.join(', ')}`,
+  .refine((rule) => REPLY_KEYS.filter((key) => rule[key] !== undefined).length === 1, {
+    error: `a rule needs exactly one of ${REPLY_KEYS.join(', ')}`,
   });
 
-/** A script sets what fake providers return. The first matching rule decides; without one, the request gets the default response. */
+/** The first matching rule decides. A request that matches no rule gets the default response. */
 export const scriptSchema = z.array(ruleSchema);
 export type ScriptRule = z.infer<typeof ruleSchema>;
 
@@ -38,9 +40,12 @@ interface ReceivedRequest {
 
 /** The rules whose condition the request meets, in their order. */
 export function matchingRules(script: readonly ScriptRule[], { provider, model, text }: ReceivedRequest): readonly ScriptRule[] {
-  return script.filter(
-    ({ when = {} }) => (when.provider ?? provider) === provider && (when.model ?? model) === model && text.includes(when.contains ?? ''),
-  );
+  return script.filter(({ when = {} }) => {
+    const providerMatches = when.provider === undefined || when.provider === provider;
+    const modelMatches = when.model === undefined || when.model === model;
+    const textMatches = when.contains === undefined || text.includes(when.contains);
+    return providerMatches && modelMatches && textMatches;
+  });
 }
 
 /** Validates a script. @throws if a rule is malformed or names a provider that is not in `providers` */
@@ -50,9 +55,9 @@ export function parseScript(script: unknown, providers: readonly string[]): read
     const problems = parsed.error.issues.map(({ path, message }) => `${z.core.toDotPath(['script', ...path])}: ${message}`);
     throw new Error(`Failed to script the providers: ${problems.join('; ')}. Please correct the rules.`, { cause: parsed.error });
   }
-  const unknown = parsed.data.map(({ when }) => when?.provider).find((id) => id !== undefined && !providers.includes(id));
-  if (unknown !== undefined) {
-    throw new Error(`Failed to script the providers: there is no provider ${unknown}. Please use one of ${providers.join(', ')}.`);
+  const unknownProvider = parsed.data.map(({ when }) => when?.provider).find((id) => id !== undefined && !providers.includes(id));
+  if (unknownProvider !== undefined) {
+    throw new Error(`Failed to script the providers: there is no provider ${unknownProvider}. Please use one of ${providers.join(', ')}.`);
   }
   return parsed.data;
 }

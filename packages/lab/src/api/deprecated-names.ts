@@ -1,7 +1,7 @@
 import type { LabInternals } from '../lab-internals.js';
 import { omitUndefined } from '../omit-undefined.js';
 
-/** The names that earlier versions had directly on the lab. */
+/** The properties that earlier versions had directly on the `Lab` object. They are kept as aliases of the fields of `lab.internals`. */
 export interface DeprecatedNames {
   /** @deprecated Use `lab.token(identity)`, or `lab.internals.secrets`. */
   readonly secrets: LabInternals['secrets'];
@@ -15,7 +15,7 @@ export interface DeprecatedNames {
   readonly docker?: NonNullable<LabInternals['docker']>;
   /** @deprecated Use `lab.internals.cluster`. */
   readonly cluster: LabInternals['cluster'];
-  /** @deprecated Use `lab.revert()` to revert them, or `lab.internals.startFaults`. */
+  /** @deprecated Use `lab.revert()` to revert the faults, or `lab.internals.startFaults` to list them. */
   readonly faults: LabInternals['startFaults'];
   /** @deprecated Use `lab.internals.expected`. */
   readonly expected: LabInternals['expected'];

@@ -24,18 +24,19 @@ async function loadChecker() {
   }
 }
 
-/** Adds the finding's suspects, grouped by their kind. */
+/** Adds `suspects` to a finding: the components that it blames (`culprits`), grouped by kind, as in `{ node: ['aisbf-2'] }`. */
 export function withSuspects(finding: Finding): LabFinding {
-  const byKind = groupBy(finding.culprits, ({ factor }) => factor);
-  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level }) => level)) };
+  const byKind = groupBy(finding.culprits, ({ factor: kind }) => kind);
+  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level: componentId }) => componentId)) };
 }
 
-/** Implements {@link Lab.diagnose}. */
+/** Implements {@link Lab.diagnose}: runs the checks against the lab and returns the report with its findings. */
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   const { checks: ids, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
   const { allChecks, checkLab } = await loadChecker();
-  const wanted = ids?.map((id) => chooseById('check', id, allChecks));
-  const checks = wanted && allChecks.filter((check) => wanted.includes(check));
+  const selectedChecks = ids?.map((id) => chooseById('check', id, allChecks));
+  // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
+  const checks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));
   const { document } = await checkLab(lab, { checks, observeMs, record });
   return { ...document, findings: document.findings.map(withSuspects) };
 }

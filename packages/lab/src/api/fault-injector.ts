@@ -8,7 +8,8 @@ import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js
 import { omitUndefined } from '../omit-undefined.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
-const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
+/** Names a fault together with its target, such as a node. The target is null for a fault that has none. */
+const nameOf = ({ id, place: target }: TargetedFault): string => (target === null ? id : `${id} on ${target}`);
 
 /** Injects and reverts the faults of a running lab, one change at a time. */
 export class FaultInjector {
@@ -32,7 +33,7 @@ export class FaultInjector {
     return { id: targeted.id, on: targeted.place, revert, [Symbol.asyncDispose]: revert };
   }
 
-  /** Injects a fault and proves that it is in force. If either step fails, the fault is reverted. */
+  /** Injects a fault whose target is already resolved, and verifies that it has taken effect. If either step fails, the fault is reverted. */
   injectTargeted(fault: TargetedFault): Promise<void> {
     return this.#serialize(async () => {
       const name = nameOf(fault);
@@ -41,8 +42,9 @@ export class FaultInjector {
       if (active.some((other) => nameOf(other) === name)) {
         throw new LabUsageError(`Failed to inject ${name}: it is already in force. Please revert it first.`);
       }
-      // Cached responses would hide the fault. They stay if a cache fault is active: it may have stopped Redis, or consist of its entries.
-      if (!active.some(({ expected }) => expected.layer === 'cache')) await clearResponseCaches(this.#lab);
+      // Cached responses would hide the new fault. But an active cache fault may have stopped Redis, or may consist of cache entries.
+      const hasCacheFault = active.some(({ expected }) => expected.layer === 'cache');
+      if (!hasCacheFault) await clearResponseCaches(this.#lab);
       try {
         await fault.inject();
         await proveInForce(fault, active);
@@ -58,7 +60,7 @@ export class FaultInjector {
     return this.#revert(() => true);
   }
 
-  /** Reverts the faults that came from {@link inject}, so that a user's own fault can free what it holds. Later calls change nothing. */
+  /** Reverts the faults that came from {@link inject}, so that custom faults can free their resources. Afterwards, nothing can be injected. */
   async close(): Promise<void> {
     const reverted = this.#revert((fault) => this.#injected.has(fault));
     const closed = this.#serialize(async () => {
@@ -67,7 +69,7 @@ export class FaultInjector {
     await Promise.all([reverted, closed]);
   }
 
-  /** Reverts the selected faults, the latest first. A failure does not keep the others in force. */
+  /** Reverts the selected faults, the latest first. If one cannot be reverted, the others still are. */
   #revert(isSelected: (fault: TargetedFault) => boolean): Promise<void> {
     return this.#serialize(async () => {
       if (this.#isClosed) return;
@@ -84,14 +86,15 @@ export class FaultInjector {
     });
   }
 
-  #resolve(request: string | Fault, on: string | undefined): TargetedFault {
+  /** Binds a fault, given as an object or as `ID[:TARGET]`, to this lab and a target. Throws if the lab cannot run the fault. */
+  #resolve(request: string | Fault, requestedTarget: string | undefined): TargetedFault {
     const { spec, nodeKind, engine } = this.#lab;
-    const { fault, place } =
+    const { fault, place: target } =
       typeof request === 'object'
-        ? findTarget(request, on, spec)
-        : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: on }) }, spec);
+        ? findTarget(request, requestedTarget, spec)
+        : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: requestedTarget }) }, spec);
     assertFaultSupportsNodeKind(fault, nodeKind);
     assertFaultSupportsEngine(fault, engine);
-    return fault.on(this.#lab, place);
+    return fault.on(this.#lab, target);
   }
 }

@@ -6,16 +6,17 @@ import { proveStarted } from '../ready.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import type { FaultInjector } from './fault-injector.js';
 
+/** Restarts the node if it has stopped or must restart. Otherwise it only resumes the node, in case a test has frozen it. */
 async function restoreNode(lab: Lab, node: LabNode, mustRestart: boolean): Promise<void> {
   if (node.running() && !mustRestart) return node.thaw();
   await node.restart();
   await proveStarted(lab, node);
 }
 
-/** Implements {@link Lab.reset}. */
+/** Implements {@link Lab.reset}: undoes everything that a test changed, and injects the faults that the lab was started with again. */
 export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void> {
   await injector.revertAll();
-  // Nodes count the failures of a provider in memory, and only a restart makes them forget.
+  // `restore` reports whether a provider had been set to misbehave. Nodes count such failures in memory, and only a restart clears them.
   const providersMisbehaved = await lab.internals.providerSettings.restore();
   for (const provider of upstreamNames(lab.spec)) await clearProviderCooldown(lab, provider);
   await Promise.all([...lab.nodes, lab.staging].map((node) => restoreNode(lab, node, providersMisbehaved)));

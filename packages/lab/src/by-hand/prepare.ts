@@ -20,6 +20,9 @@ import { queryAsRoot } from '../stores/mysql-root.js';
 import { byHandAddresses, byHandSpec, composeStoreAddresses } from './addresses.js';
 
 const DATABASE_TIMEOUT_MS = 120_000;
+const POLL_INTERVAL_MS = 250;
+/** The lab uses this extra port of the balancer to detect reloads. Here the balancer is never reloaded, so any free port will do. */
+const BALANCER_RELOAD_PORT = 8080;
 const OWNER_ONLY_MODE = 0o600;
 
 const [folder] = process.argv.slice(2);
@@ -34,15 +37,18 @@ const envFile = join(folder, 'lab.env');
 async function prepare(outputFolder: string, rootPassword: string): Promise<void> {
   const spec = byHandSpec();
   const secrets = makeSecrets(spec);
-  const { root, script, ping: isDatabaseUp } = queryAsRoot('mysql', () => ({ ...composeStoreAddresses.mysql, password: rootPassword }));
-  for (const since = Date.now(); !(await isDatabaseUp().catch(() => false)); await sleep(250)) {
-    // After the timeout, one more query throws the connection error.
-    if (Date.now() - since > DATABASE_TIMEOUT_MS) await root('SELECT 1');
+  const database = queryAsRoot('mysql', () => ({ ...composeStoreAddresses.mysql, password: rootPassword }));
+  const isDatabaseUp = (): Promise<boolean> => database.ping().catch(() => false);
+  const waitingSince = Date.now();
+  while (!(await isDatabaseUp())) {
+    // After the timeout, one more query is sent so that its connection error is thrown.
+    if (Date.now() - waitingSince > DATABASE_TIMEOUT_MS) await database.root('SELECT 1');
+    await sleep(POLL_INTERVAL_MS);
   }
-  await script(serverSeed(spec, secrets, schemaSql(spec.contract)));
+  await database.script(serverSeed(spec, secrets, schemaSql(spec.contract)));
   for (const node of [...spec.nodes, spec.staging]) {
     const home = join(outputFolder, 'nodes', node.id);
-    const surroundings = {
+    const nodeSettings = {
       ...composeStoreAddresses,
       folder: `${home}/.aisbf`,
       port: NODE_PORT,
@@ -51,10 +57,10 @@ async function prepare(outputFolder: string, rootPassword: string): Promise<void
       globalTokens: globalTokensOf(spec, secrets, node.environment),
       dashboardPassword: secrets.dashboard,
     };
-    await writeHome(home, buildSetup(spec, node, surroundings), secrets.session);
+    await writeHome(home, buildSetup(spec, node, nodeSettings), secrets.session);
   }
   const upstreams = spec.nodes.map(({ name, host }) => ({ name, endpoint: { host, port: NODE_PORT } }));
-  const healthyState = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: 8080 };
+  const healthyState = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: BALANCER_RELOAD_PORT };
   await mkdir(join(outputFolder, 'balancer'), { recursive: true });
   const config = balancerPrograms.nginx.render({ ...healthyState, upstreams, header: UPSTREAM_HEADER });
   await writeFile(join(outputFolder, 'balancer', balancerPrograms.nginx.file), config);

@@ -6,11 +6,14 @@ import { ProviderState } from 'fake-aisbf/upstreams';
 import { byHandSpec } from './addresses.js';
 
 const spec = byHandSpec();
-const userProviders = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own]));
-const listeners = new Map([...spec.providers, ...userProviders].map(({ id, host }) => [host, providerListener(new ProviderState(id))]));
+// Besides the global providers, a user can have a personal one (`own`).
+const userProviders = spec.identities.map((identity) => identity.own).filter((provider) => provider !== undefined);
+const listenersByHost = new Map(
+  [...spec.providers, ...userProviders].map(({ id, host }) => [host, providerListener(new ProviderState(id))]),
+);
 
 createServer({ requestTimeout: 0 }, (request, response) => {
-  const listener = listeners.get((request.headers.host ?? '').replace(/:\d+$/, ''));
+  const listener = listenersByHost.get((request.headers.host ?? '').replace(/:\d+$/, ''));
   if (listener === undefined) response.writeHead(404).end();
   else listener(request, response);
 }).listen(Number(process.argv[2]), '0.0.0.0');

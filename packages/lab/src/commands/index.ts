@@ -8,12 +8,13 @@ import { scoreCommand } from './score.js';
 /** The commands that this package adds to `aisbf-check`. */
 export const commands = (kit: CommandKit): readonly Command[] => [labCommand(kit), reproduceCommand(kit), scoreCommand(kit)];
 
-/** Reports whether each lab engine is available on this machine, for `aisbf-check doctor`. */
+/** Reports to `aisbf-check doctor` whether each way to run a lab (engine) is available here. A `Complaint` is one line of its report, good or bad. */
 export const examine = async (): Promise<readonly Complaint[]> =>
   Promise.all(
     allEngines.map(async (engine): Promise<Complaint> => {
-      const available = await engine.available();
-      const ready = available === true;
-      return { title: `lab engine ${engine.name}`, state: ready ? 'ok' : 'note', detail: ready ? 'can be used' : available };
+      // The result is true, or the reason why the engine is unavailable.
+      const availability = await engine.available();
+      const ready = availability === true;
+      return { title: `lab engine ${engine.name}`, state: ready ? 'ok' : 'note', detail: ready ? 'can be used' : availability };
     }),
   );

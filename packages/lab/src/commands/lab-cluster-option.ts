@@ -6,6 +6,7 @@ import type { LabOptions } from '../lab-options.js';
 import type { UserFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 
+/** A user's cluster file, which describes their real cluster, and the options of a lab that imitates that cluster. */
 export interface UserLab {
   readonly file: UserFile;
   readonly options: LabOptions;
@@ -16,15 +17,17 @@ interface RelatedOptions {
   readonly writeCluster?: string;
 }
 
-/** Whether the command passes this file as `--cluster`. That overrides the lab's environment variable, so it would probe the real cluster. */
+/** Returns whether the command passes this file as `--cluster`. It would then ignore the lab and send requests to the real cluster. */
 function namesClusterFile(command: readonly string[], path: string): boolean {
+  // This splits `--cluster=PATH` into two words.
   const words = command.flatMap((word) => word.split(/(?<=^--cluster)=/));
   return words.some((word, index) => words[index - 1] === '--cluster' && resolve(word) === resolve(path));
 }
 
 /**
  * Plans the lab for `lab --cluster PATH`, and logs what the lab has to invent because the user's cluster file does not state it.
- * @throws if the file or its specs are invalid, or if the command would reach the real addresses in the file
+ * @param command the command that will run in the lab
+ * @throws if the file or the test specs that it lists are invalid, or if the command would reach the real addresses in the file
  */
 export async function userLabFor(
   path: string,
@@ -44,9 +47,11 @@ export async function userLabFor(
   const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release });
   log(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
   log(`Made up: ${['the providers', ...madeUp].join('; ')}.`);
-  const responses = options.script?.length ?? 0;
-  if (responses > 0) {
-    log(`The fake providers give ${plural(responses, 'response')} taken from your expectations: a pass says nothing about your models.`);
+  const scriptedResponseCount = options.script?.length ?? 0;
+  if (scriptedResponseCount > 0) {
+    log(
+      `The fake providers give ${plural(scriptedResponseCount, 'response')} taken from your expectations: a pass says nothing about your models.`,
+    );
   }
   return { file, options };
 }

@@ -28,7 +28,7 @@ export async function runCommand(words: readonly string[], env: Readonly<Record<
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   try {
     return await new Promise<CommandExit>((resolve, reject) => {
-      child.once('error', (cause) => reject(cannotRun(command, cause)));
+      child.once('error', (cause) => reject(toCommandNotRun(command, cause)));
       child.once('close', (code, signal) => resolve({ exitCode: signal === null ? (code ?? 0) : 128 + constants.signals[signal] }));
     });
   } finally {
@@ -69,7 +69,8 @@ export async function runToolOrCommand(
   }
 }
 
-function cannotRun(command: string, cause: Error): Error {
+/** Converts an error of `spawn` to a `CommandNotRun` with the exit code that a shell would give. */
+function toCommandNotRun(command: string, cause: Error): Error {
   const missing = 'code' in cause && cause.code === 'ENOENT';
   const why = missing ? 'there is no such program' : cause.message;
   return new CommandNotRun(`Failed to run ${command}: ${why}. Please check its name.`, missing ? NOT_FOUND : NOT_RUNNABLE, cause);

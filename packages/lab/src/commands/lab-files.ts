@@ -9,27 +9,33 @@ export interface LabFiles {
   readonly clusterFile: string;
   /** Lines of `export NAME='value'`, for `. FILE` in a shell. */
   readonly envFile: string;
-  /** The cluster file's path and `${NAME}` variables, and the variables of the debugging playbook. */
+  /** The variables for the command: the cluster file's path, the secrets that the file refers to, and those that AISBF's debugging playbook uses. */
   readonly env: Readonly<Record<string, string>>;
 }
 
 const OWNER_ONLY_MODE = 0o600;
+
+/** The lab's temporary folder belongs to its watchdog process, the `warden`. */
+const labFolder = (lab: Lab): string => lab.internals.warden.dir;
 
 function shellQuote(value: string): string {
   return `'${value.replaceAll("'", `'\\''`)}'`;
 }
 
 async function writeDefaultClusterFile(lab: Lab): Promise<string> {
-  const file = join(lab.internals.warden.dir, 'aisbf-check.yaml');
+  const file = join(labFolder(lab), 'aisbf-check.yaml');
   await writeFile(file, lab.clusterFile, { mode: OWNER_ONLY_MODE });
   return file;
 }
 
-/** Writes the cluster file, an environment file and a login file for the `mysql` client. Only the owner can read them. */
+/**
+ * Writes the cluster file, an environment file and a login file for the `mysql` client. Only the owner can read them.
+ * @param userFile the user's real cluster file, if the lab imitates that cluster; the lab then writes a copy with its own addresses
+ */
 export async function writeLabFiles(lab: Lab, userFile?: UserFile): Promise<LabFiles> {
   const clusterFile = await (userFile === undefined ? writeDefaultClusterFile(lab) : writeLabClusterFile(lab, userFile));
-  const envFile = join(lab.internals.warden.dir, 'lab.env');
-  const mysqlLogin = join(lab.internals.warden.dir, 'my.cnf');
+  const envFile = join(labFolder(lab), 'lab.env');
+  const mysqlLogin = join(labFolder(lab), 'my.cnf');
   // The variables of the user's real cluster file are emptied, so that a command cannot load that file by mistake.
   const emptied = Object.fromEntries((userFile?.variables ?? []).map((name) => [name, '']));
   const env = { ...emptied, ...lab.env, ...playbookVariables(lab), MYSQL_LOGIN: mysqlLogin, AISBF_CHECK_CLUSTER: clusterFile };

@@ -23,13 +23,15 @@ export interface LabCommandOptions {
   readonly nodeKind: NodeKindName;
   readonly contract: LabContract;
   readonly release?: string;
+  /** Patches the bug of releases that cannot open MySQL. */
   readonly repair?: boolean;
   readonly fault: readonly string[];
+  /** The id of an unusual but healthy cluster setup. */
   readonly variation?: string;
   readonly writeCluster?: string;
   /** Installs released AISBF and starts nothing. */
   readonly install?: boolean;
-  /** A run record, a lab.json, or a folder that contains a lab.json. */
+  /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that contains a lab.json. */
   readonly from?: string;
   /** The user's cluster file. */
   readonly cluster?: string;
@@ -37,12 +39,13 @@ export interface LabCommandOptions {
   readonly script?: string;
 }
 
+/** Writes a line to stderr. `runnable` adapts any command in the text so that the user can run it as shown. */
 const log = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Listens for a termination signal. `received` resolves with the first one, and `stop` removes the listeners. */
-function untilSignal(): { readonly received: Promise<NodeJS.Signals>; stop(): void } {
+function listenForSignal(): { readonly received: Promise<NodeJS.Signals>; stop(): void } {
   const listeners = new AbortController();
   const received = new Promise<NodeJS.Signals>((resolve) => {
     for (const signal of SIGNALS) {
@@ -70,16 +73,16 @@ async function runInLab(
   subcommands: readonly string[],
 ): Promise<number> {
   if (options.writeCluster !== undefined) await writeFile(options.writeCluster, await readFile(files.clusterFile), { mode: 0o600 });
-  const tool = [process.execPath, process.argv[1] ?? ''];
-  if (command.length > 0) return (await runToolOrCommand(command, files.env, subcommands, tool)).exitCode;
+  const checkerCommandLine = [process.execPath, process.argv[1] ?? ''];
+  if (command.length > 0) return (await runToolOrCommand(command, files.env, subcommands, checkerCommandLine)).exitCode;
   // Listen before printing the Ctrl-C hint, or an immediate Ctrl-C would end this process without stopping the lab.
-  const waiting = untilSignal();
+  const signalListener = listenForSignal();
   printAddresses(lab, files);
   // A pending promise does not keep the process alive.
   const keepAlive = setInterval(() => undefined, 60_000);
-  await waiting.received;
+  await signalListener.received;
   clearInterval(keepAlive);
-  waiting.stop();
+  signalListener.stop();
   return 0;
 }
 
@@ -101,7 +104,8 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     return 0;
   }
   const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, log);
-  const baseOptions = userLab?.options ?? (options.from === undefined ? {} : await labFrom(options.from));
+  const rebuiltOptions = async (): Promise<LabOptions> => (options.from === undefined ? {} : labFrom(options.from));
+  const baseOptions = userLab?.options ?? (await rebuiltOptions());
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const plan: LabOptions = {
     ...baseOptions,
@@ -118,17 +122,18 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     log,
   };
   // A signal during startup must not end this process before the lab has been stopped.
-  const startupSignal = untilSignal();
+  const startupSignal = listenForSignal();
   const starting = startLab(plan);
-  const first = await Promise.race([starting, startupSignal.received]).finally(() => startupSignal.stop());
-  if (typeof first === 'string') {
+  const labOrSignal = await Promise.race([starting, startupSignal.received]).finally(() => startupSignal.stop());
+  if (typeof labOrSignal === 'string') {
+    // A signal came first. The lab is stopped once it has started, and a failure to start is ignored.
     await starting.then(
       (lab) => lab.stop(),
       () => undefined,
     );
-    return 128 + constants.signals[first];
+    return 128 + constants.signals[labOrSignal];
   }
-  await using lab = first;
+  await using lab = labOrSignal;
   try {
     const files = await writeLabFiles(lab, userLab?.file);
     if (userLab === undefined && command.length > 0) {

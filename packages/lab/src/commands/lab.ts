@@ -8,6 +8,7 @@ import type { LabCommandOptions } from './lab-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
+/** Formats the list of faults for the help text, each as `ID` or `ID:TARGET` with its title. */
 function faultList(): string {
   const lines = knownFaults.map(({ id, at: targetKind, title }) => {
     const placeholder = targetKind === 'user' ? 'IDENTITY' : targetKind.toUpperCase();

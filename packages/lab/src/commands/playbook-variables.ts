@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 
-/** Returns the shell variables that the `curl` and `redis-cli` commands of AISBF's debugging playbook use. */
+/** Returns the shell variables that the commands in AISBF's debugging playbook use, so that those commands can be run against a lab. */
 export function playbookVariables(lab: Lab): Readonly<Record<string, string>> {
   return {
     NODES: lab.nodes.map(({ url }) => url).join(' '),

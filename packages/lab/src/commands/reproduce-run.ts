@@ -11,6 +11,9 @@ import { recordedShape } from '../reproduce/recorded-shape.js';
 import { type Search, searchFaults, type Trial } from '../reproduce/search.js';
 import { writeReproduction } from '../reproduce/write-reproduction.js';
 
+// A run record holds the requests and responses of one run of the checker. `reproduce` rebuilds the recorded cluster as a lab and runs
+// trials in it. Each trial injects some faults and compares the lab's failures and findings (diagnosed problems) with the recorded ones.
+
 /** The options of `aisbf-check reproduce` as commander reads them. */
 export interface ReproduceCommandOptions {
   readonly out?: string;
@@ -18,25 +21,36 @@ export interface ReproduceCommandOptions {
   readonly nodeKind: NodeKindName;
   /** The time limit of the search, in minutes. */
   readonly within: number;
+  /** Removes the parts of the lab that the failure does not need. */
   readonly minimise?: true;
+  /** Chooses faults only by what fails and where, not by the ids of the findings. */
   readonly byComparison?: true;
   readonly anonymise?: true;
   readonly json?: true;
 }
 
-const describeMatch = ({ likeness: { same, of, more } }: Trial): string =>
-  `${same} of ${of} failures${more === 0 ? '' : `, and ${more} that the record does not have`}`;
+/** A trial whose similarity to the record (from 0 to 1) is at most this far below the best one counts as an alternative. */
+const SIMILARITY_TOLERANCE = 0.05;
 
-const trialLine = (trial: Trial): string =>
-  trial.failed === undefined
-    ? `${trial.faults.join(' with ')}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`
-    : `${trial.faults.join(' with ')}: not tried: ${trial.failed}`;
+function describeMatch({ likeness }: Trial): string {
+  const { same: reproduced, of: recorded, more: additional } = likeness;
+  return `${reproduced} of ${recorded} failures${additional === 0 ? '' : `, and ${additional} that the record does not have`}`;
+}
 
-const folderFor = (record: string, cwd: string): string => join(cwd, 'reports', `reproduce-${basename(record).replace(/\.ndjson$/, '')}`);
+function trialLine(trial: Trial): string {
+  const faults = trial.faults.join(' with ');
+  if (trial.failed !== undefined) return `${faults}: not tried: ${trial.failed}`;
+  return `${faults}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`;
+}
 
-/** Returns the other faults that match the record almost as well as the best one, so that the record cannot rule them out. */
-const alternativesIn = ({ best, trials }: Search): readonly Trial[] =>
-  trials.filter((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= (best?.likeness.share ?? 1) - 0.05);
+const defaultFolder = (record: string, cwd: string): string =>
+  join(cwd, 'reports', `reproduce-${basename(record).replace(/\.ndjson$/, '')}`);
+
+/** Returns the other trials that match the record almost as well as the best one, so that the record cannot rule them out. */
+function alternativesIn({ best, trials }: Search): readonly Trial[] {
+  const minSimilarity = (best?.likeness.share ?? 1) - SIMILARITY_TOLERANCE;
+  return trials.filter((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= minSimilarity);
+}
 
 function formatResult(search: Search, folder: string): string {
   const { best } = search;
@@ -55,11 +69,15 @@ function formatResult(search: Search, folder: string): string {
   ].join('\n');
 }
 
-/** Assesses the record. A lab has one vantage point, so a record with several is reduced to the one with the most failures. */
+/**
+ * Evaluates the record. It may merge runs from several locations ("vantages"). A lab is seen from only one location, so the run with the
+ * most failed test cases is used.
+ */
 function assessWorstVantage(record: RunRecord): Assessment {
   const vantageRecords = record.merged?.by === 'vantage' ? record.merged.parts : [record];
-  const assessments = vantageRecords.map((place) => assess(place, allChecks, { now: new Date() }));
-  const countFailures = ({ view }: Assessment): number => view.cells.filter(({ verdict }) => verdict.status === 'fail').length;
+  const assessments = vantageRecords.map((vantageRecord) => assess(vantageRecord, allChecks, { now: new Date() }));
+  const countFailures = ({ view: { cells: testCases } }: Assessment): number =>
+    testCases.filter(({ verdict }) => verdict.status === 'fail').length;
   return assessments.reduce((worst, next) => (countFailures(next) > countFailures(worst) ? next : worst));
 }
 
@@ -80,6 +98,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
+  // The shape describes the cluster's nodes, identities and routes. Its `madeUp` lists what the lab had to invent.
   const originalShape = recordedShape(assessment.view);
   const { recorded, shape } = options.anonymise ? anonymise(assessment, originalShape) : { recorded: assessment, shape: originalShape };
   const { document } = recorded;
@@ -91,7 +110,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const { engine, nodeKind, within, byComparison } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
   const search = await searchFaults(recorded, shape, searchOptions, (trial) => log(trialLine(trial)));
-  const folder = resolve(options.out ?? folderFor(path, process.cwd()));
+  const folder = resolve(options.out ?? defaultFolder(path, process.cwd()));
   const { best } = search;
   const [finding] = document.findings;
   const shouldMinimise = options.minimise === true && best?.findsTheSame === true && finding !== undefined;

@@ -3,7 +3,7 @@ import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { ReproduceCommandOptions } from './reproduce-run.js';
 
-/** Defines `aisbf-check reproduce`, which turns the run record of a failing cluster into a local lab that fails in the same way. */
+/** Defines `aisbf-check reproduce`, which turns the recorded requests and responses of a failing cluster into a local lab that fails in the same way. */
 export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
   const toMinutes = (text: string): number => {
     const minutes = Number(text);

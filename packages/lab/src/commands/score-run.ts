@@ -11,7 +11,7 @@ import { scoreText, totals } from '../score/score-text.js';
 import { unforeseenText, unforeseenTotals } from '../score/unforeseen-text.js';
 import { scoreWithoutSignature, type UnforeseenOutcome } from '../score/without-signature.js';
 
-/** The options of `aisbf-check score` as commander reads them. */
+/** The options of `aisbf-check score`, which measures how well the diagnosis finds injected faults. The help in score.ts describes each. */
 export interface ScoreCommandOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
@@ -38,19 +38,21 @@ export interface ScoreCommandOptions {
 }
 
 /** The memory that a lab with 3 nodes needs. */
-const LAB_BYTES = { fake: 700e6, real: 1300e6 } as const;
+const LAB_MEMORY_BYTES = { fake: 700e6, real: 1300e6 } as const;
 const MAX_JOBS = 8;
+const DEFAULT_HEALTHY_LABS = { fake: 20, real: 5 } as const;
 
-/** Returns how many labs to run at once: 1 per core, or half as many if nodes start slowly, limited by the free memory. */
+/** Returns how many labs to run at once: 1 per core, or 1 per 2 cores for real nodes and containers, limited by the free memory. */
 export function jobsFor({ engine, nodeKind }: ScoreCommandOptions): number {
   const cores = availableParallelism();
   const byCores = nodeKind === 'real' || engine === 'docker' ? Math.floor(cores / 2) : cores;
-  return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_BYTES[nodeKind])));
+  return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
 }
 
+/** Prints a line for each finished case. A fault passes if it is diagnosed correctly, and a healthy lab if it has no finding (`isQuiet`). */
 function createProgressPrinter({ stderr }: Io): ScoreProgress {
   const counts = { done: 0, total: 0 };
-  const line = (passed: boolean, text: string): void => {
+  const printCase = (passed: boolean, text: string): void => {
     counts.done += 1;
     stderr.write(`score: ${counts.done}/${counts.total} ${passed ? '✓' : '✗'} ${text}\n`);
   };
@@ -61,15 +63,19 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
     },
     fault(outcome) {
       const { seconds, failed } = outcome;
-      line(isRight(outcome), `${caseName(outcome)} (${seconds} s)${failed === null ? '' : `: ${failed}`}`);
+      printCase(isRight(outcome), `${caseName(outcome)} (${seconds} s)${failed === null ? '' : `: ${failed}`}`);
     },
     healthy(outcome) {
-      line(isQuiet(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);
+      printCase(isQuiet(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);
     },
   };
 }
 
-/** Diagnoses the stored records of a folder with the rules for their faults disabled. It starts no lab. */
+/**
+ * Implements `--without-signature`, which tests how well unforeseen faults are located. It diagnoses the stored runs in a folder again,
+ * each with the rules that recognise its fault disabled, and starts no lab.
+ * @returns 0 if the required share of faults was still located, otherwise 1
+ */
 async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
   const outcomes: UnforeseenOutcome[] = [];
   for await (const outcome of scoreWithoutSignature(folder)) outcomes.push(outcome);
@@ -79,13 +85,15 @@ async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdo
 }
 
 /**
- * Implements `aisbf-check score`, which measures how well the diagnosis finds injected faults, in labs or in stored records.
+ * Implements `aisbf-check score`.
  * @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1
  */
 export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
   if (options.withoutSignature !== undefined) return await scoreStored(options.withoutSignature, options, io);
   const seed = options.seed ?? randomInt(2 ** 31);
-  const defaultHealthyLabs = options.nodeKind === 'real' ? 5 : 20;
+  // By default, no healthy labs run if the user asked for specific faults or for faults with random parameters (`--draws`).
+  const isFaultsOnly = options.fault.length > 0 || options.draws !== undefined;
+  const defaultHealthyLabs = isFaultsOnly ? 0 : DEFAULT_HEALTHY_LABS[options.nodeKind];
   const plan: ScoreOptions = {
     engine: options.engine,
     nodeKind: options.nodeKind,
@@ -94,7 +102,7 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
     ...omitUndefined({ sample: options.sample }),
     oneTarget: options.oneTarget ?? false,
     drawnSizes: options.drawnSizes ?? false,
-    healthy: options.healthy ?? (options.fault.length > 0 || options.draws !== undefined ? 0 : defaultHealthyLabs),
+    healthy: options.healthy ?? defaultHealthyLabs,
     otherClients: options.otherClients ?? 0,
     ...omitUndefined({ completions: options.completions }),
     seed,
@@ -109,5 +117,6 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
   const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: totals(result), ...result };
   io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));
   const finished = interrupt.signal.aborted === false;
-  return finished && result.faults.every(isRight) && result.healthy.every(isQuiet) ? 0 : 1;
+  const allPassed = finished && result.faults.every(isRight) && result.healthy.every(isQuiet);
+  return allPassed ? 0 : 1;
 }

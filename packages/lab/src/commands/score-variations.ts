@@ -7,10 +7,13 @@ import { runCases } from '../score/variations/run-cases.js';
 import { StoredCases } from '../score/variations/stored-cases.js';
 import { jobsFor, type ScoreCommandOptions } from './score-run.js';
 
+// A variation is an unusual but healthy cluster setup. `score --variations` tests the diagnosis on each variation alone, and on pairs of a
+// variation and a fault. With `--records`, each case's run is stored in a folder, so that a later call can resume or evaluate it again.
+
 const DEFAULT_PAIR_COUNT = 150;
 
-/** Builds the plan from the options. When a folder of records is resumed, its stored plan supplies the defaults. */
-function planOf(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
+/** Builds the plan from the options. When a folder is resumed, its stored plan supplies the defaults. `judgeOnly` means that no lab may start. */
+function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
   const { variation: variations, fault: faults, sample, records, judgeOnly } = options;
   if (options.engine !== 'native')
     throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
@@ -26,45 +29,48 @@ function planOf(options: ScoreCommandOptions, storedPlan: VariationPlan | undefi
   }
   const isNarrowed = variations.length > 0 || faults.length > 0 || sample !== undefined;
   if (storedPlan !== undefined && !isNarrowed) return { ...storedPlan, pairs: options.pairs ?? storedPlan.pairs };
+  // A selection of variations without any named fault runs no pairs by default.
+  const defaultPairs = isNarrowed && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT;
   return {
     nodeKind,
     seed,
     variations,
     sample,
     faults,
-    pairs: options.pairs ?? (isNarrowed && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT),
+    pairs: options.pairs ?? defaultPairs,
   };
 }
 
 /**
- * Implements `score --variations`, which tests the diagnosis on healthy clusters of unusual forms, alone and with faults.
- * A case that already has a record is judged from it, and the others run in labs.
+ * Implements `score --variations`. A case whose run is already stored is evaluated from that record, and the others run in labs.
  * @returns 0 if every planned case is diagnosed correctly, otherwise 1
  */
 export async function scoreVariations(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
-  const kept = options.records === undefined ? undefined : new StoredCases(options.records);
-  const storedPlan = await kept?.plan();
-  const plan = planOf(options, storedPlan);
+  const storedCases = options.records === undefined ? undefined : new StoredCases(options.records);
+  const storedPlan = await storedCases?.plan();
+  const plan = buildPlan(options, storedPlan);
   const cases = variationCases(plan);
-  if (storedPlan === undefined) await kept?.storePlan(plan);
+  if (storedPlan === undefined) await storedCases?.storePlan(plan);
 
   const outcomes: VariationOutcome[] = [];
   const pending: VariationCase[] = [];
   for (const variationCase of cases) {
-    const outcome = await kept?.judge(variationCase);
+    // The outcome is undefined if the case has no stored run.
+    const outcome = await storedCases?.judge(variationCase);
     if (outcome === undefined || (options.repeatWrong && outcome.result !== 'right')) pending.push(variationCase);
     else outcomes.push(outcome);
   }
   const { seed, nodeKind } = plan;
   stderr.write(`score: seed ${seed}, ${nodeKind} nodes; cases: ${cases.length}, judged on kept records: ${outcomes.length}\n`);
-  if (options.judgeOnly) outcomes.push(...pending.map((one) => notRun(one, 'it has no record')));
+  if (options.judgeOnly) outcomes.push(...pending.map((variationCase) => notRun(variationCase, 'it has no record')));
   else {
     using interrupt = onInterrupt(stderr);
     const done = (outcome: VariationOutcome): void => {
       outcomes.push(outcome);
       stderr.write(`score: ${outcomes.length}/${cases.length} ${outcomeText(outcome)}\n`);
     };
-    await runCases(pending, { seed, nodeKind, kept, done, signal: interrupt.signal, jobs: Math.max(1, options.jobs ?? jobsFor(options)) });
+    const jobs = Math.max(1, options.jobs ?? jobsFor(options));
+    await runCases(pending, { seed, nodeKind, kept: storedCases, done, signal: interrupt.signal, jobs });
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));

@@ -6,7 +6,7 @@ import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-/** These options conflict with the options for variations. */
+/** These options cannot be combined with those that test variations, which are unusual but healthy cluster setups. */
 const FAULT_ONLY_OPTIONS = [
   'release',
   'repair',
@@ -26,6 +26,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     if (!Number.isInteger(count) || count < 0) throw new InvalidArgumentError('enter a whole number.');
     return count;
   };
+  /** Defines an option that also switches on `--variations`. */
   const variationOption = (flags: string, text: string) =>
     new Option(flags, text).implies({ variations: true }).conflicts(FAULT_ONLY_OPTIONS);
   return new Command('score')

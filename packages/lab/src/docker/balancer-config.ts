@@ -14,7 +14,7 @@ export interface BalancerState {
   readonly ejecting: boolean;
   /** Whether a request is retried on the next upstream if one is unreachable. */
   readonly retrying: boolean;
-  /** A port that only this version of the configuration listens on. It shows when a reload is complete. */
+  /** A port that only this version of the configuration listens on. Once it accepts connections, the reload is complete. */
   readonly ownPort: number;
 }
 
@@ -31,9 +31,9 @@ export interface BalancerProgram {
 
 /** Replaces each `@KEY@` in a template, removes the template's header comment, and collapses blank lines. */
 function fillTemplate(template: string, values: Readonly<Record<string, string>>): string {
-  return Object.entries(values)
-    .reduce((text, [key, value]) => text.replaceAll(`@${key}@`, value), template.replace(/^# Filled in by the lab.*\n/m, ''))
-    .replaceAll(/^\s*\n(?=\s*\n)/gm, '');
+  let text = template.replace(/^# Filled in by the lab.*\n/m, '');
+  for (const [key, value] of Object.entries(values)) text = text.replaceAll(`@${key}@`, value);
+  return text.replaceAll(/^\s*\n(?=\s*\n)/gm, '');
 }
 
 const indentLines = (indent: string, items: readonly string[]): string => items.map((item) => indent + item).join('\n');
@@ -49,7 +49,7 @@ function nginxConfig(state: BalancerState): string {
     UPSTREAMS: indentLines('    ', servers),
     NAMES: indentLines(
       '    ',
-      // nginx lists every upstream that it tried, and the last one responded.
+      // These lines map an address to a node's name. nginx lists every address that it tried, so the pattern matches the last one.
       upstreams.map((upstream) => `"~(^|[ ,])${addressOf(upstream).replaceAll('.', '\\.')}$" "${upstream.name}";`),
     ),
     HEADER: header === undefined ? '' : `      add_header ${header} $aisbf_node always;`,

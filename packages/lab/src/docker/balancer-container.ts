@@ -32,8 +32,9 @@ export interface BalancerContainer extends LabBalancer {
 const READY_TIMEOUT_MS = 30_000;
 const SIGNAL_INTERVAL_MS = 2000;
 
-/** Each version of the configuration listens on its own port, so a response on that port never comes from an outdated process. */
+/** Each version (generation) of the configuration listens on its own port, so a response on that port never comes from an outdated process. */
 const portOf = (generation: number): number => 10_000 + generation;
+const FIRST_GENERATION = 1;
 
 const isLoaded = (host: string, generation: number): Promise<boolean> => listens({ host, port: portOf(generation) });
 
@@ -43,7 +44,9 @@ const isLoaded = (host: string, generation: number): Promise<boolean> => listens
  */
 export async function startBalancerContainer(context: ContainerContext, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
-  const folder = path.join(context.warden.dir, 'balancer');
+  const { dir: labFolder } = context.warden;
+  const { front: sharedNetwork } = context;
+  const folder = path.join(labFolder, 'balancer');
   const file = path.join(folder, program.file);
   let state: BalancerState = {
     upstreams: options.upstreams,
@@ -51,26 +54,26 @@ export async function startBalancerContainer(context: ContainerContext, options:
     buffering: false,
     ejecting: false,
     retrying: false,
-    ownPort: portOf(1),
+    ownPort: portOf(FIRST_GENERATION),
     ...omitUndefined({ header: options.header }),
   };
   await mkdir(folder, { recursive: true });
   await writeFile(file, program.render(state));
-  const container = await startContainer(context.warden.dir, {
+  const container = await startContainer(labFolder, {
     part: 'balancer',
     image: options.image.image,
-    networks: [context.front],
+    networks: [sharedNetwork],
     command: program.command,
     binds: [{ path: folder, at: program.folder }],
     ports: [80],
     user: 'root',
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: (view) => isLoaded(view.addressIn(context.front), 1),
+    ready: (starting) => isLoaded(starting.addressIn(sharedNetwork), FIRST_GENERATION),
   });
-  const endpointOf = (generation: number): Endpoint => ({ host: container.addressIn(context.front), port: portOf(generation) });
-  const entry = await startWire({ name: 'client->balancer', to: endpointOf(1) });
+  const endpointOf = (generation: number): Endpoint => ({ host: container.addressIn(sharedNetwork), port: portOf(generation) });
+  const proxy = await startWire({ name: 'client->balancer', to: endpointOf(FIRST_GENERATION) });
 
-  let generation = 1;
+  let generation = FIRST_GENERATION;
   let pendingReloads = 0;
   let reloadFailed = false;
   let reloads = Promise.resolve();
@@ -80,7 +83,8 @@ export async function startBalancerContainer(context: ContainerContext, options:
     await rename(`${file}.new`, file);
     const since = Date.now();
     // The signal is repeated, because a balancer that is still busy with the previous reload may miss it.
-    for (let signalsSent = 0; !(await isLoaded(container.addressIn(context.front), targetGeneration)); ) {
+    let signalsSent = 0;
+    while (!(await isLoaded(container.addressIn(sharedNetwork), targetGeneration))) {
       if (Date.now() - since >= signalsSent * SIGNAL_INTERVAL_MS) {
         await container.signal(program.reload);
         signalsSent += 1;
@@ -93,15 +97,16 @@ export async function startBalancerContainer(context: ContainerContext, options:
       await sleep(10);
     }
   }
+  /** Changes the configuration and queues a reload. The proxy forwards nothing until all queued reloads have finished. */
   function change(changes: Partial<BalancerState>): void {
     generation += 1;
     const newGeneration = generation;
     state = { ...state, ...changes, ownPort: portOf(newGeneration) };
     const text = program.render(state);
     pendingReloads += 1;
-    entry.blackhole();
+    proxy.blackhole();
     // Open connections belong to the old configuration and are reset. New ones wait for the reload.
-    entry.retarget(endpointOf(newGeneration));
+    proxy.retarget(endpointOf(newGeneration));
     reloads = reloads
       .then(() => reload(text, newGeneration))
       .catch((error: unknown) => {
@@ -112,14 +117,15 @@ export async function startBalancerContainer(context: ContainerContext, options:
     reloads = reloads.finally(() => {
       pendingReloads -= 1;
       if (pendingReloads > 0) return;
-      void entry.revert();
-      if (reloadFailed) entry.reset();
+      // The proxy resumes forwarding.
+      void proxy.revert();
+      if (reloadFailed) proxy.reset();
     });
   }
 
   return {
     container,
-    url: `http://${LOOPBACK}:${entry.port}`,
+    url: `http://${LOOPBACK}:${proxy.port}`,
     upstreams: createEdits(options.upstreams, (upstreams) => change({ upstreams })),
     dropRequestHeader: (name, on = true) =>
       change({ dropped: [...state.dropped.filter((other) => other !== name), ...(on ? [name] : [])] }),
@@ -133,7 +139,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     eject: (ejecting) => change({ ejecting }),
     retry: (retrying) => change({ retrying }),
     async close() {
-      await entry.close();
+      await proxy.close();
       await reloads;
     },
   };

@@ -4,8 +4,9 @@ import type { LabNetwork } from './networks.js';
 
 /** The shared resources that are needed to start any container of a lab. */
 export interface ContainerContext {
+  /** The watchdog that cleans up after the lab. Its `dir` is the lab's temporary folder. */
   readonly warden: Warden;
-  /** The network of the stores, the balancer and its nodes. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
+  /** The network that MySQL, Redis, the balancer and its nodes share. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
 }
 

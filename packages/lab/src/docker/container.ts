@@ -18,7 +18,7 @@ export interface ContainerPlan {
   readonly hostname?: string;
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** Host paths to mount. By default each is read-only and has the same path (`at`) in the container. */
+  /** Host paths to mount. `at` is the path in the container, by default the same as on the host. Mounts are read-only by default. */
   readonly binds?: readonly { readonly path: string; readonly at?: string; readonly writable?: boolean }[];
   readonly user?: string;
   /** The default comes from the image. */
@@ -73,6 +73,7 @@ const GRACE_SECONDS = 5;
 const aliasesOf = ({ part, hostname }: ContainerPlan): string[] => (hostname === undefined ? [part] : [part, hostname]);
 
 /**
+ * @param folder the lab's folder, from which the container's name and labels are derived
  * Starts a container through Testcontainers and waits until it is ready.
  * @throws with the last lines of its log if it exits or is not ready in time; the container is then removed
  */
@@ -85,6 +86,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   const ports = plan.ends === true ? [] : plan.ports;
   const state = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
 
+  /** Reads the container's current addresses and published ports into `state`. */
   async function refresh(id: string): Promise<void> {
     const { NetworkSettings } = await docker.getContainer(id).inspect();
     for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks))
@@ -109,7 +111,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     });
   }
 
-  const view = {
+  const addressLookup = {
     addressIn(network: LabNetwork): string {
       const address = state.addresses.get(network.name);
       if (address === undefined)
@@ -135,12 +137,13 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
    */
   async function leaveUnplannedNetworks(id: string): Promise<void> {
     const wanted = plan.networks.map(({ name }) => name);
-    for (const name of (await networksOf(id)).filter((one) => !wanted.includes(one))) {
+    for (const name of (await networksOf(id)).filter((joined) => !wanted.includes(joined))) {
       await docker.getNetwork(name).disconnect({ Container: id, Force: true });
     }
   }
 
   let createdId: string | undefined;
+  /** Testcontainers attaches only one network, so this subclass joins the others between the container's creation and its start. */
   class NetworkedContainer extends GenericContainer {
     protected override async containerCreated(id: string): Promise<void> {
       createdId = id;
@@ -151,7 +154,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   const strategy = readyWhen(async (id) => {
     const ended = watchExit(id);
     await refresh(id);
-    if (plan.ends !== true) return untilReady(plan, view, ended);
+    if (plan.ends !== true) return untilReady(plan, addressLookup, ended);
     await ended;
     await log.complete();
   }, plan.readyTimeoutMs);
@@ -192,7 +195,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     name: started.getName().replace(/^\//, ''),
     alive: () => state.alive,
     logTail: (lines) => log.tail(lines),
-    ...view,
+    ...addressLookup,
     hasAddressIn: (network) => state.addresses.has(network.name),
     async kill() {
       if (!state.alive) return;
@@ -219,7 +222,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       const ended = watchExit(id);
       log.follow(await client.container.logs(container, { since, stdout: true, stderr: true, follow: true }));
       await refresh(id);
-      await untilReady(plan, view, ended);
+      await untilReady(plan, addressLookup, ended);
     },
     networks: () => networksOf(id),
     async leave(network) {

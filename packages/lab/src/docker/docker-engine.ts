@@ -21,26 +21,30 @@ import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
 import { setUpDockerNode } from './set-up-docker-node.js';
 
 /**
- * The name of the shared network. Docker publishes a container's ports through the network whose name sorts first. For a node that is its
- * private network, so a fault can cut it from the shared one alone.
+ * The name of the network that the balancer, MySQL, Redis and the nodes share. Each node also has a private network, named after the node.
+ * Docker publishes a container's ports through the network whose name sorts first. A node's private network sorts before this name, so
+ * a fault can disconnect the node from the shared network without affecting its published port.
  */
 const SHARED_NETWORK = 'front';
 
-/** Creates the networks and starts the stores, the providers, the nodes' proxies and the balancer. */
+/**
+ * Creates the networks and starts MySQL, Redis, the fake providers (`upstreams`), the nodes' TCP proxies and the balancer.
+ * @param warden the watchdog that cleans up after the lab; its `dir` is the lab's temporary folder
+ */
 async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden: Warden): Promise<RunningLab> {
   const { secrets } = plan;
-  const specs = [plan.spec.staging, ...plan.spec.nodes];
+  const nodeSpecs = [plan.spec.staging, ...plan.spec.nodes];
   const { dir } = warden;
-  const [front, ...nodeNetworks] = await Promise.all(
-    [SHARED_NETWORK, ...specs.map(({ id }) => id)].map((part) => makeNetwork(docker, dir, part)),
+  const [sharedNetwork, ...nodeNetworks] = await Promise.all(
+    [SHARED_NETWORK, ...nodeSpecs.map(({ id }) => id)].map((part) => makeNetwork(docker, dir, part)),
   );
-  if (front === undefined) throw new Error('Failed to start the lab: it has no network. Please report this.');
-  if (!(await canBind(front.gateway))) {
+  if (sharedNetwork === undefined) throw new Error('Failed to start the lab: it has no network. Please report this.');
+  if (!(await canBind(sharedNetwork.gateway))) {
     throw new Error(
-      `Failed to start the lab: this machine has no address in the networks of its container engine (${front.gateway}), as with Docker Desktop or a rootless engine. Please use --engine native.`,
+      `Failed to start the lab: this machine has no address in the networks of its container engine (${sharedNetwork.gateway}), as with Docker Desktop or a rootless engine. Please use --engine native.`,
     );
   }
-  const context = { warden, front };
+  const context = { warden, front: sharedNetwork };
   const password = randomBytes(24).toString('hex');
   const [{ mysql, tables }, redis, upstreams] = await Promise.all([
     startMysqlContainer(context, { name: 'mysql', image: images.database, reachedFrom: nodeNetworks }, password).then(async (server) => {
@@ -53,20 +57,20 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
   ]);
   const shared = { context, plan, image: images.node.image, mysql, redis, upstreams };
   const [staging, ...nodes] = await Promise.all(
-    specs.map((spec, index) => {
+    nodeSpecs.map((spec, index) => {
       const network = nodeNetworks[index];
       if (network === undefined) throw new Error(`Failed to start the lab: ${spec.id} has no network. Please report this.`);
       return setUpDockerNode(spec, network, shared);
     }),
   );
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const nodeUpstreams = balancerUpstreams(plan.spec, nodes, front.gateway);
+  const nodeUpstreams = balancerUpstreams(plan.spec, nodes, sharedNetwork.gateway);
   const header = plan.upstreamHeader === undefined ? {} : { header: plan.upstreamHeader };
   const balancer = await startBalancerContainer(context, { image: images.balancer, upstreams: nodeUpstreams, ...header });
   const allNodes = [...nodes, staging];
   return assembleLab({
     engine: 'docker',
-    // The stores see each node under an address that Docker chose.
+    // The nodes' descriptions now hold the addresses that Docker chose, under which MySQL and Redis see each node.
     plan: { ...plan, spec: { ...plan.spec, nodes: nodes.map(({ spec }) => spec), staging: staging.spec } },
     warden,
     mysql,
@@ -78,11 +82,12 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     balancer,
     serversToClose: [balancer, mysql, redis],
     removeContainers: () => removeLabContainers(docker, dir),
+    // A fault can start another database for one node, which reaches it through a TCP proxy.
     async secondMysql(node, name) {
-      const network = nodeNetworks[specs.findIndex(({ id }) => id === node.spec.id)];
+      const network = nodeNetworks[nodeSpecs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);
       const server = await startMysqlContainer(context, { name, image: images.database, reachedFrom: [network] }, password);
-      const wire = await startWire({
+      const proxy = await startWire({
         name: `${node.spec.id}->${name}`,
         to: server.endpointIn(network),
         from: network.gateway,
@@ -90,9 +95,9 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
       });
       return {
         server,
-        wire,
+        wire: proxy,
         async close() {
-          await Promise.all([wire.close(), server.close()]);
+          await Promise.all([proxy.close(), server.close()]);
           await server.container.remove();
         },
       };
@@ -163,6 +168,7 @@ export const dockerEngine: Engine = {
     const docker = await connectDocker();
     const [images] = await Promise.all([chooseImages(docker, plan.containers ?? {}), sweepDocker(docker)]);
     const warden = await startWarden();
+    // The mark tells a later cleanup that this lab has containers, in case this process dies.
     await markFolder(warden.dir);
     try {
       return await buildLab(plan, docker, images, warden);

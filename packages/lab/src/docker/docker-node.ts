@@ -18,12 +18,13 @@ export const NODE_PORT = 8080;
 /** A closed port, used as the address of a node that has none. */
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
+/** `wires` are the node's TCP proxies, through which faults disturb its connections. `egress` is its proxy for outbound HTTP. */
 export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egress'> {
   readonly lab: LabSpec;
   readonly kind: NodeKind;
   readonly spec: SpecNode;
   readonly image: string;
-  /** The node's private network, which carries its traffic to the stores and from clients. */
+  /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
   /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
@@ -33,7 +34,7 @@ export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egr
 
 /** Gives faults access to a node's container. */
 export interface NodeContainer {
-  /** The node's private network, which carries its traffic to the stores and from clients. */
+  /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
   /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
@@ -70,7 +71,7 @@ function currentUser(): string | undefined {
   return user === undefined || group === undefined ? undefined : `${user}:${group}`;
 }
 
-/** Libraries differ in the case that they read. HTTPS is proxied too, so that no node can reach the internet. */
+/** Libraries read these variables in upper or lower case, so both are set. HTTPS is proxied too, so that no node can reach the internet. */
 function proxyVariables(url: string): Readonly<Record<string, string>> {
   return { HTTP_PROXY: url, http_proxy: url, HTTPS_PROXY: url, https_proxy: url };
 }
@@ -84,11 +85,12 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
 
   /** Returns the node's address in a network, or a closed port if the container exited before its address could be read. */
   function endpointIn(labNetwork: LabNetwork): Endpoint {
-    if (container === undefined || (!container.alive() && !container.hasAddressIn(labNetwork))) return CLOSED_ENDPOINT;
+    if (container === undefined) return CLOSED_ENDPOINT;
+    if (!container.alive() && !container.hasAddressIn(labNetwork)) return CLOSED_ENDPOINT;
     return { host: container.addressIn(labNetwork), port: NODE_PORT };
   }
 
-  function follow(): void {
+  function retargetProxies(): void {
     if (container === undefined) return;
     if (container.alive()) wires.client.retarget({ host: LOOPBACK, port: container.published(NODE_PORT) });
     wires.balancer.retarget(endpointIn(front ?? network));
@@ -98,6 +100,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
   const node: DockerNode = {
     spec,
     home,
+    // The node's direct address, which bypasses the proxies.
     get own() {
       return endpointIn(network);
     },
@@ -108,6 +111,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
     async start() {
       const currentSetup = setup.current();
       await writeHome(home, currentSetup, options.sessionSecret);
+      // The kind of node (fake or real) supplies the command, environment and mounts of the container.
       const launch = await options.kind.contained({
         id: spec.id,
         home,
@@ -117,7 +121,8 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         quirks: currentSetup.quirks,
       });
       await container?.remove();
-      container = await startContainer(context.warden.dir, {
+      const { dir: labFolder } = context.warden;
+      container = await startContainer(labFolder, {
         part: spec.id,
         hostname: `${spec.id}.internal`,
         image: options.image,
@@ -130,7 +135,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         ready: async (view) => (await send(`http://${view.addressIn(network)}:${NODE_PORT}/`, { timeoutMs: 2000 })).status === 200,
         ...omitUndefined({ workingDir: launch.workingDir, user, tmpfs: extras.tmpfs, memory: extras.memory, ends: extras.ends }),
       });
-      follow();
+      retargetProxies();
     },
     stop: async () => container?.stop(),
     kill: async () => container?.kill(),
@@ -154,7 +159,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         return container;
       },
       extras,
-      follow,
+      follow: retargetProxies,
     },
   };
   return node;

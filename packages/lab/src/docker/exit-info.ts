@@ -1,23 +1,30 @@
 import type { Docker } from './connect.js';
 
 const LAST_LINES = 20;
+const FRAME_HEADER_BYTES = 8;
+/** The position of the payload's length within a frame's header. */
+const FRAME_LENGTH_OFFSET = 4;
 
 /** Reads the exit reason and last log lines of a container that failed before its log was followed. Returns undefined if it is gone. */
 export async function readExitInfo(docker: Docker, id: string): Promise<{ readonly ended?: string; readonly lines: string } | undefined> {
   try {
     const container = docker.getContainer(id);
     const [{ State }, log] = await Promise.all([container.inspect(), container.logs({ stdout: true, stderr: true, tail: LAST_LINES })]);
-    return { ...(State.Status === 'exited' ? { ended: `it ended with code ${State.ExitCode}` } : {}), lines: withoutFrames(log) };
+    return { ...(State.Status === 'exited' ? { ended: `it ended with code ${State.ExitCode}` } : {}), lines: decodeLog(log) };
   } catch {
     return undefined;
   }
 }
 
-/** Docker prefixes each piece of a log with an 8-byte header, which holds the stream type and the length. */
-function withoutFrames(log: Buffer): string {
+/** Returns the text of a Docker log. Docker sends it in frames, each with a header that holds the stream type and the payload's length. */
+function decodeLog(log: Buffer): string {
   const pieces: string[] = [];
-  for (let offset = 0; offset + 8 <= log.length; offset += 8 + log.readUInt32BE(offset + 4)) {
-    pieces.push(log.toString('utf8', offset + 8, offset + 8 + log.readUInt32BE(offset + 4)));
+  let frameStart = 0;
+  while (frameStart + FRAME_HEADER_BYTES <= log.length) {
+    const payloadStart = frameStart + FRAME_HEADER_BYTES;
+    const payloadEnd = payloadStart + log.readUInt32BE(frameStart + FRAME_LENGTH_OFFSET);
+    pieces.push(log.toString('utf8', payloadStart, payloadEnd));
+    frameStart = payloadEnd;
   }
   return pieces.join('').trimEnd();
 }

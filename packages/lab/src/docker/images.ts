@@ -2,7 +2,7 @@ import type { ContainerChoices } from '../lab-options.js';
 import { chooseAdvice } from '../process/package-files.js';
 import type { Docker } from './connect.js';
 
-/** The programs for which a lab can need an image. */
+/** A role is a program for which a lab can need a Docker image. `node` (Node.js) runs fake nodes, and `aisbf` runs real ones. */
 export const ROLES = ['mysql', 'mariadb', 'redis', 'valkey', 'nginx', 'haproxy', 'node', 'aisbf'] as const;
 export type Role = (typeof ROLES)[number];
 
@@ -88,6 +88,7 @@ async function chooseImage<R extends Role>(
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ImageMissing(
+      // `chooseAdvice` picks the first wording in the source repository, and the second in an installed package.
       `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${chooseAdvice('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
       { cause },
     );

@@ -6,6 +6,7 @@ export const LAB_LABEL = 'dev.aisbf-check.lab';
 /** This label names the component that a container runs, for people who list containers. */
 export const PART_LABEL = 'dev.aisbf-check.part';
 
+/** Returns the labels of a container or network. `part` is its name within the lab, such as `mysql`. */
 export function labelsOf(folder: string, part: string): Record<string, string> {
   return { [LAB_LABEL]: folder, [PART_LABEL]: part };
 }

@@ -11,17 +11,18 @@ const READY_TIMEOUT_MS = 90_000;
 /** Starts MySQL or MariaDB in a container. The root account accepts the given password from any address in the lab. */
 export async function startMysqlContainer(
   context: ContainerContext,
-  part: ContainerComponent,
+  component: ContainerComponent,
   password: string,
 ): Promise<Mariadb & StoreContainer> {
   const env = { MYSQL_ROOT_PASSWORD: password, MARIADB_ROOT_PASSWORD: password };
-  const store = await startStore(context, part, {
+  const store = await startStore(context, component, {
     port: DATABASE_PORT,
-    command: storeSettings(part.image.role),
+    command: storeSettings(component.image.role),
     env,
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: (endpoint) => queryAsRoot(part.name, () => ({ ...endpoint, password })).ping(),
+    ready: (endpoint) => queryAsRoot(component.name, () => ({ ...endpoint, password })).ping(),
   });
-  const { root, script } = queryAsRoot(part.name, () => ({ ...store.endpoint, password }));
+  // `root` runs one query and `script` runs several statements, both as the root account.
+  const { root, script } = queryAsRoot(component.name, () => ({ ...store.endpoint, password }));
   return { ...store, root, script };
 }

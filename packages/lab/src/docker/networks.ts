@@ -8,13 +8,13 @@ export interface LabNetwork {
   readonly gateway: string;
 }
 
-/** Creates a bridge network whose containers publish ports on loopback only. */
-export async function makeNetwork(docker: Docker, folder: string, part: string): Promise<LabNetwork> {
-  const name = nameIn(folder, part);
+/** Creates a bridge network whose containers publish ports on loopback only. `folder` identifies the lab, and `shortName` the network in it. */
+export async function makeNetwork(docker: Docker, folder: string, shortName: string): Promise<LabNetwork> {
+  const name = nameIn(folder, shortName);
   const network = await docker.createNetwork({
     Name: name,
     Driver: 'bridge',
-    Labels: labelsOf(folder, part),
+    Labels: labelsOf(folder, shortName),
     Options: { 'com.docker.network.bridge.host_binding_ipv4': '127.0.0.1' },
   });
   const { IPAM, Id } = await network.inspect();

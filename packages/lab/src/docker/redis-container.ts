@@ -6,15 +6,20 @@ import { type StoreContainer, startStore } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
 
 const READY_TIMEOUT_MS = 30_000;
+const DEFAULT_DATABASE = 0;
 
 /** Starts Redis or Valkey in a container, without persistence. */
-export async function startRedisContainer(context: ContainerContext, part: ContainerComponent): Promise<RedisServer & StoreContainer> {
-  const store = await startStore(context, part, {
+export async function startRedisContainer(context: ContainerContext, component: ContainerComponent): Promise<RedisServer & StoreContainer> {
+  const store = await startStore(context, component, {
     port: REDIS_PORT,
-    command: storeSettings(part.image.role),
+    command: storeSettings(component.image.role),
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: async (endpoint) => (await sendRedis(part.name, () => endpoint)(0, 'PING')) === 'PONG',
+    async ready(endpoint) {
+      const sendCommand = sendRedis(component.name, () => endpoint);
+      return (await sendCommand(DEFAULT_DATABASE, 'PING')) === 'PONG';
+    },
   });
-  const commandIn = sendRedis(part.name, () => store.endpoint);
-  return { ...store, commandIn, command: (...args) => commandIn(0, ...args) };
+  // `commandIn` sends a command to the Redis database whose number is its first argument.
+  const commandIn = sendRedis(component.name, () => store.endpoint);
+  return { ...store, commandIn, command: (...args) => commandIn(DEFAULT_DATABASE, ...args) };
 }

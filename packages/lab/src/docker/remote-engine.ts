@@ -1,7 +1,9 @@
 import { canBind } from 'fake-aisbf/net';
 import type { Docker } from './connect.js';
 
-/** Whether a value of DOCKER_HOST names another machine. Nothing is sent to it: a host that is down would make the lab wait. */
+// A lab cannot use a Docker engine on another machine. An address counts as local if this process can bind to it.
+
+/** Returns whether a value of DOCKER_HOST names another machine. No request is sent, because a host that is down would make the lab wait. */
 export async function isRemoteHost(dockerHost: string | undefined): Promise<boolean> {
   if (dockerHost === undefined || !URL.canParse(dockerHost)) return false;
   const { protocol, hostname } = new URL(dockerHost);

@@ -2,6 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Docker } from './connect.js';
 import { LAB_LABEL } from './labels.js';
 
+// Every container and network of a lab has a Docker label whose value is the lab's folder. These functions find and remove them by it.
+
 /** A busy Docker engine can be slow, and giving up early would leave containers behind. */
 const TIMEOUT_MS = 120_000;
 
@@ -13,7 +15,7 @@ export async function labsIn(docker: Docker): Promise<readonly string[]> {
   return [...new Set(folders.filter((folder) => folder !== undefined))];
 }
 
-/** Ignores errors that mean the object is gone or that another process is removing it. The next round shows which it was. */
+/** Ignores errors that mean the object is gone, still in use or being removed. The caller lists the objects again to see what is left. */
 const ignoreTransientError = (error: unknown): void => {
   const status = typeof error === 'object' && error !== null && 'statusCode' in error ? error.statusCode : undefined;
   if (status !== 404 && status !== 409 && status !== 403) throw error;

@@ -20,6 +20,7 @@ export interface DockerShared {
   readonly image: string;
   readonly mysql: StoreContainer;
   readonly redis: StoreContainer;
+  /** The fake AI providers. */
   readonly upstreams: Upstreams;
 }
 
@@ -27,14 +28,15 @@ export interface DockerShared {
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 /**
- * Creates a container node with its TCP proxies ("wires") and its outbound HTTP proxy. The proxies run in this process. Those to the
- * stores connect from the host's address in the node's private network, so the stores can identify each node by that address.
+ * Creates a container node with its TCP proxies ("wires") and its outbound HTTP proxy ("egress"). The proxies run in this process.
+ * The proxies to the stores (MySQL and Redis) connect from the host's address in the node's private network. That address differs for
+ * each node, so the stores can identify the node by it.
  */
 export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;
-  const listen = network.gateway;
+  const hostAddress = network.gateway;
   const startStoreWire = async (name: string, store: StoreContainer) => {
-    const wire = await startWire({ name: `${spec.id}->${name}`, to: store.endpointIn(network), from: listen, listen });
+    const wire = await startWire({ name: `${spec.id}->${name}`, to: store.endpointIn(network), from: hostAddress, listen: hostAddress });
     store.onMoved(() => wire.retarget(store.endpointIn(network)));
     return wire;
   };
@@ -43,15 +45,16 @@ export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, share
     startWire({ name: `balancer->${spec.id}`, to: CLOSED_ENDPOINT, listen: context.front.gateway }),
     startStoreWire('mysql', shared.mysql),
     startStoreWire('redis', shared.redis),
-    startEgress({ node: spec.id, hosts: hostsOf(spec, { spec: plan.spec, upstreams: shared.upstreams }), listen }),
+    startEgress({ node: spec.id, hosts: hostsOf(spec, { spec: plan.spec, upstreams: shared.upstreams }), listen: hostAddress }),
   ]);
-  const home = homeOf(context.warden.dir, spec);
+  const { dir: labFolder } = context.warden;
+  const home = homeOf(labFolder, spec);
   const setup = buildSetup(plan.spec, spec, {
     folder: `${home}/.aisbf`,
     port: NODE_PORT,
     listen: '0.0.0.0',
-    mysql: { host: listen, port: mysql.port },
-    redis: { host: listen, port: redis.port },
+    mysql: { host: hostAddress, port: mysql.port },
+    redis: { host: hostAddress, port: redis.port },
     mysqlPassword: plan.secrets.nodes[spec.environment],
     globalTokens: globalTokensOf(plan.spec, plan.secrets, spec.environment),
     dashboardPassword: plan.secrets.dashboard,
@@ -59,10 +62,11 @@ export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, share
   return createDockerNode(context, {
     lab: plan.spec,
     kind: plan.nodeKind,
-    // The stores see it under this address.
-    spec: { ...spec, host: listen },
+    // The stores see the node under this address.
+    spec: { ...spec, host: hostAddress },
     image: shared.image,
     network,
+    // `front` is the network of the balancer. A staging node is not behind the balancer.
     front: spec.environment === plan.spec.staging.environment ? undefined : context.front,
     home,
     wires: { client, balancer, mysql, redis },

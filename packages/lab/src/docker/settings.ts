@@ -7,21 +7,23 @@ export function dockerFile(name: string): string {
   return readFileSync(dockerPath(name), 'utf8');
 }
 
-const FILES: Partial<Record<Role, readonly [server: string, file: string]>> = {
-  mysql: ['mysqld', 'mysql.args'],
-  mariadb: ['mariadbd', 'mysql.args'],
-  redis: ['redis-server', 'redis.args'],
-  valkey: ['valkey-server', 'redis.args'],
+/** The server program of each database or cache image, and the file that holds its arguments. */
+const SERVERS: Partial<Record<Role, { readonly program: string; readonly argsFile: string }>> = {
+  mysql: { program: 'mysqld', argsFile: 'mysql.args' },
+  mariadb: { program: 'mariadbd', argsFile: 'mysql.args' },
+  redis: { program: 'redis-server', argsFile: 'redis.args' },
+  valkey: { program: 'valkey-server', argsFile: 'redis.args' },
 };
 
 /** Returns the command line of a database or cache container. The arguments come from a file with one setting per line and `#` comments. */
 export function storeSettings(role: Role): readonly string[] {
-  const [server, file] = FILES[role] ?? [];
-  if (server === undefined || file === undefined)
-    throw new Error(`Failed to find the settings of ${role}: it is no store. Please report this.`);
-  const lines = dockerFile(file)
+  const server = SERVERS[role];
+  if (server === undefined) throw new Error(`Failed to find the settings of ${role}: it is no store. Please report this.`);
+  const lines = dockerFile(server.argsFile)
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'));
-  return [server, ...lines.flatMap((line) => line.split(' ').map((word) => (word === "''" ? '' : word)))];
+  const words = lines.flatMap((line) => line.split(' '));
+  // As in a shell, '' stands for an empty argument.
+  return [server.program, ...words.map((word) => (word === "''" ? '' : word))];
 }

@@ -31,44 +31,47 @@ export interface StorePlan extends Pick<ContainerPlan, 'command' | 'env' | 'tmpf
 }
 
 /** Starts a store that clients can reach on loopback, and nodes through their own networks. */
-export async function startStore(context: ContainerContext, part: ContainerComponent, plan: StorePlan): Promise<StoreContainer> {
+export async function startStore(context: ContainerContext, component: ContainerComponent, plan: StorePlan): Promise<StoreContainer> {
   const { port, ready, ...rest } = plan;
-  const container = await startContainer(context.warden.dir, {
+  const { dir: labFolder } = context.warden;
+  const { front: sharedNetwork } = context;
+  const container = await startContainer(labFolder, {
     ...rest,
-    part: part.name,
-    image: part.image.image,
-    networks: [context.front, ...part.reachedFrom],
+    part: component.name,
+    image: component.image.image,
+    networks: [sharedNetwork, ...component.reachedFrom],
     ports: [port],
-    ready: (view) => ready({ host: view.addressIn(context.front), port }),
+    ready: (starting) => ready({ host: starting.addressIn(sharedNetwork), port }),
   });
-  // The proxy avoids the published port, which may lead through a node's network and make clients look like that node.
-  // The container's address changes at each start, but the proxy's address in the cluster file does not.
-  const currentEndpoint = (): Endpoint => ({ host: container.addressIn(context.front), port });
-  const wire = await startWire({ name: `client->${part.name}`, to: currentEndpoint() });
+  // The proxy connects to the container's address in the shared network. The published port may lead through a node's network, and the
+  // store would then mistake clients for that node.
+  const currentEndpoint = (): Endpoint => ({ host: container.addressIn(sharedNetwork), port });
+  const proxy = await startWire({ name: `client->${component.name}`, to: currentEndpoint() });
   const listeners = new Set<() => void>();
-  async function moved(): Promise<void> {
+  async function retargetProxies(): Promise<void> {
     await container.refresh();
-    wire.retarget(currentEndpoint());
+    proxy.retarget(currentEndpoint());
     for (const listener of listeners) listener();
   }
   return {
     container,
-    endpoint: { host: LOOPBACK, port: wire.port },
+    endpoint: { host: LOOPBACK, port: proxy.port },
     endpointIn: (network) => ({ host: container.addressIn(network), port }),
     onMoved: (listener) => void listeners.add(listener),
-    moved,
+    moved: retargetProxies,
     async stop() {
       await container.stop();
-      await wire.refuse();
+      await proxy.refuse();
     },
     async start() {
       if (container.alive()) return;
       await container.start();
-      await moved();
-      await wire.revert();
+      await retargetProxies();
+      // The proxy has refused connections since `stop`. This makes it forward them again.
+      await proxy.revert();
     },
     freeze: () => container.pause(),
     thaw: () => container.unpause(),
-    close: () => wire.close(),
+    close: () => proxy.close(),
   };
 }

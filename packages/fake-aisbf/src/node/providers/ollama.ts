@@ -8,7 +8,11 @@ import type { UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
 import type { ProviderParts } from './parts.js';
 
-const timeoutMs = 300_000;
+// This file imitates how a real AISBF node calls an Ollama provider, including the error messages of its Python code.
+
+const CHAT_TIMEOUT_MS = 300_000;
+const DEFAULT_COOLDOWN_SECONDS = 60;
+const MAX_COOLDOWN_SECONDS = 86_400;
 
 function parseObject(text: string): JsonObject | undefined {
   try {
@@ -19,7 +23,7 @@ function parseObject(text: string): JsonObject | undefined {
   }
 }
 
-/** Before each chat, the release requests `/api/tags` and accepts any JSON object, whatever the status. */
+/** Before each chat, a real node requests `/api/tags` and accepts any JSON object, whatever the status. */
 async function checkConnection({ node, id, config }: ProviderParts): Promise<void> {
   try {
     const response = await node.upstream.send({ provider: id, method: 'GET', url: `${config.endpoint}/api/tags`, timeoutMs: 10_000 });
@@ -29,6 +33,7 @@ async function checkConnection({ node, id, config }: ProviderParts): Promise<voi
   }
 }
 
+/** Joins the messages into one prompt. Content that is not a string is written as Python's `repr` would write it. */
 const promptOf = (request: ChatRequest): string =>
   request.messages
     .map((message) => {
@@ -37,21 +42,21 @@ const promptOf = (request: ChatRequest): string =>
     })
     .join('\n\n');
 
-/** Returns the error that the release's HTTP library raises for an error status. */
+/** Returns the error that a real node's HTTP library raises for an error status. */
 function statusError(status: number, url: string): UpstreamError {
   const kind = status < 500 ? 'Client error' : 'Server error';
   const help = `For more information check: https://developer.mozilla.org/en-US/docs/Web/HTTP/Status/${status}`;
   return new UpstreamError(`${kind} '${status} ${STATUS_CODES[status] ?? ''}' for url '${url}'\n${help}`, status);
 }
 
-/** Returns the cooldown after a 429, in seconds: the Retry-After header, or 60 without one. */
-function retryAfter(response: Pick<UpstreamResponse, 'header'>): number {
+/** Returns how long the provider is disabled after a 429: the Retry-After header, or the default without one. */
+function cooldownSeconds(response: Pick<UpstreamResponse, 'header'>): number {
   const seconds = Number(response.header('retry-after'));
-  return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, 86_400) : 60;
+  return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, MAX_COOLDOWN_SECONDS) : DEFAULT_COOLDOWN_SECONDS;
 }
 
 /** Parses the body as one JSON object, or else returns the last line that is a JSON object. */
-function readGenerated(text: string): JsonObject {
+function parseGenerateResponse(text: string): JsonObject {
   const whole = parseObject(text);
   if (whole) return whole;
   const last = text.trim().split('\n').map(parseObject).findLast(isObject);
@@ -59,7 +64,8 @@ function readGenerated(text: string): JsonObject {
   return last;
 }
 
-function generateCall(parts: ProviderParts, request: ChatRequest, stream: boolean) {
+/** Builds the request to Ollama's `/api/generate`. */
+function buildGenerateCall(parts: ProviderParts, request: ChatRequest, { stream }: { readonly stream: boolean }) {
   const { config } = parts;
   const options = {
     temperature: request.temperature ?? 1,
@@ -71,10 +77,11 @@ function generateCall(parts: ProviderParts, request: ChatRequest, stream: boolea
     url: `${config.endpoint}/api/generate`,
     headers: config.api_key ? { authorization: `Bearer ${config.api_key}` } : undefined,
     body: { model: request.model, prompt: promptOf(request), options, stream },
-    timeoutMs,
+    timeoutMs: CHAT_TIMEOUT_MS,
   } as const;
 }
 
+/** Runs `work` and records any error as a failure of the provider. A call to a disabled provider counts as a failure too. */
 async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
   try {
     if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
@@ -89,11 +96,11 @@ async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>)
 export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
   return countingFailures(parts, async () => {
     await checkConnection(parts);
-    const call = generateCall(parts, request, false);
+    const call = buildGenerateCall(parts, request, { stream: false });
     const response = await parts.node.upstream.send(call);
-    if (response.status === 429) await parts.state.disableFor(retryAfter(response));
+    if (response.status === 429) await parts.state.disableFor(cooldownSeconds(response));
     if (response.status >= 400) throw statusError(response.status, call.url);
-    const generated = readGenerated(response.text);
+    const generated = parseGenerateResponse(response.text);
     await parts.state.recordSuccess();
     const promptTokens = numberOf(generated['prompt_eval_count']);
     const completionTokens = numberOf(generated['eval_count']);
@@ -105,15 +112,16 @@ export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<
       choices: [{ index: 0, message: { role: 'assistant', content: generated['response'] ?? '' }, finish_reason: 'stop' }],
       usage: { prompt_tokens: promptTokens, completion_tokens: completionTokens, total_tokens: promptTokens + completionTokens },
     };
+    // `dict` marks a response that a real node holds as a Python dictionary, not as an SDK object.
     return { kind: 'dict', body };
   });
 }
 
-/** Streams a chat from an Ollama provider. Releases with the quirk `ollama-streams-harm` raise a NameError before they send the prompt. */
+/** Streams a chat from an Ollama provider. Releases with the known bug `ollama-streams-harm` raise a NameError before they send the prompt. */
 export async function* ollamaStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
   const call = await countingFailures(parts, async () => {
     await checkConnection(parts);
-    return generateCall(parts, request, true);
+    return buildGenerateCall(parts, request, { stream: true });
   });
   if (parts.node.quirks.has('ollama-streams-harm')) throw new Error("name 'logging' is not defined");
   const response = await parts.node.upstream.open(call);
@@ -121,14 +129,14 @@ export async function* ollamaStream(parts: ProviderParts, request: ChatRequest):
     await response.body.text();
     throw statusError(response.status, call.url);
   }
-  const head = {
+  const commonFields = {
     id: `ollama-${request.model}-${unixNow()}`,
     object: 'chat.completion.chunk',
     created: unixNow(),
     model: `${parts.id}/${request.model}`,
   };
   const chunk = (delta: JsonObject, finish: string | null): string =>
-    `data: ${dumps({ ...head, choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`;
+    `data: ${dumps({ ...commonFields, choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`;
   for (const line of (await response.body.text()).split('\n')) {
     const piece = parseObject(line);
     if (!piece) continue;

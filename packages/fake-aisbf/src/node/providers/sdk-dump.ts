@@ -1,6 +1,7 @@
 import { isList, isObject, type Json, type JsonObject } from '../json.js';
 
-/** The fields of the SDK's completion class. Missing ones become null, and extra ones are kept. */
+// A real AISBF node parses a provider's completion with OpenAI's Python SDK and serialises it again. That adds a null for each field
+// that the SDK knows and the provider omitted. Unknown fields are kept. These lists name the fields that the SDK knows.
 const completionFields = [
   'id',
   'choices',
@@ -22,19 +23,21 @@ const withNullDefaults = (fields: readonly string[], value: JsonObject): JsonObj
   ...value,
 });
 
-const nested = (fields: readonly string[], value: Json | undefined): Json =>
+const withNullDefaultsIfObject = (fields: readonly string[], value: Json | undefined): Json =>
   isObject(value) ? withNullDefaults(fields, value) : (value ?? null);
 
-function choice(value: Json): Json {
-  return isObject(value) ? withNullDefaults(choiceFields, { ...value, message: nested(messageFields, value['message']) }) : value;
+function serialiseChoice(value: Json): Json {
+  return isObject(value)
+    ? withNullDefaults(choiceFields, { ...value, message: withNullDefaultsIfObject(messageFields, value['message']) })
+    : value;
 }
 
-/** Serialises a completion like the OpenAI SDK of the recorded releases. */
+/** Returns the completion as the SDK serialises it. */
 export function sdkDump(completion: JsonObject): JsonObject {
   const { choices } = completion;
   return withNullDefaults(completionFields, {
     ...completion,
-    choices: isList(choices) ? choices.map(choice) : (choices ?? null),
-    usage: nested(usageFields, completion['usage']),
+    choices: isList(choices) ? choices.map(serialiseChoice) : (choices ?? null),
+    usage: withNullDefaultsIfObject(usageFields, completion['usage']),
   });
 }

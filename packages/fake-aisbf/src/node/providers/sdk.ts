@@ -7,12 +7,13 @@ import { UpstreamError } from '../upstream-error.js';
 import type { ProviderParts } from './parts.js';
 import { sdkDump } from './sdk-dump.js';
 
-// This file imitates how a released node calls providers through the OpenAI SDK: the types kilo, openai and coderai.
+// This file imitates how a real AISBF node calls providers through the OpenAI SDK. That applies to the provider types kilo, openai and coderai.
 
-const timeoutMs = 600_000;
-const maxRetries = 2;
+const CHAT_TIMEOUT_MS = 600_000;
+const MAX_RETRIES = 2;
+const DEFAULT_COOLDOWN_SECONDS = 60;
 
-function chatCall(parts: ProviderParts, request: ChatRequest, stream: boolean): UpstreamCall {
+function buildChatCall(parts: ProviderParts, request: ChatRequest, { stream }: { readonly stream: boolean }): UpstreamCall {
   const { config } = parts;
   const base = config.endpoint.replace(/\/+$/, '');
   return {
@@ -29,11 +30,11 @@ function chatCall(parts: ProviderParts, request: ChatRequest, stream: boolean): 
       tools: request.tools ?? undefined,
       tool_choice: request.toolChoice ?? undefined,
     },
-    timeoutMs,
+    timeoutMs: CHAT_TIMEOUT_MS,
   };
 }
 
-function parse(text: string): Json | undefined {
+function tryParseJson(text: string): Json | undefined {
   try {
     return JSON.parse(text);
   } catch {
@@ -43,7 +44,7 @@ function parse(text: string): Json | undefined {
 
 /** Returns the message from a provider's error body, or '' if it has none. */
 function errorMessage(text: string): string {
-  const body = parse(text);
+  const body = tryParseJson(text);
   return textOf(member(member(body, 'error') ?? body, 'message'));
 }
 
@@ -59,19 +60,20 @@ function backoffMs(response: UpstreamResponse | undefined, attempt: number): num
 /** The SDK makes up to 3 attempts. */
 async function sendWithRetries(parts: ProviderParts, call: UpstreamCall): Promise<UpstreamResponse> {
   for (let attempt = 0; ; attempt += 1) {
-    const last = attempt === maxRetries;
+    const isLastAttempt = attempt === MAX_RETRIES;
     let response: UpstreamResponse | undefined;
     try {
       response = await parts.node.upstream.send(call);
-      if (last || !isRetried(response.status)) return response;
+      if (isLastAttempt || !isRetried(response.status)) return response;
     } catch (cause) {
       const timedOut = cause instanceof UpstreamError && cause.message === 'Request timed out.';
-      if (last) throw new UpstreamError(timedOut ? 'Request timed out.' : 'Connection error.', undefined, { cause });
+      if (isLastAttempt) throw new UpstreamError(timedOut ? 'Request timed out.' : 'Connection error.', undefined, { cause });
     }
     await parts.node.upstream.pause(backoffMs(response, attempt));
   }
 }
 
+/** Runs `work` unless the provider is disabled, and records any error of `work` as a failure of the provider. */
 async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
   if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
   try {
@@ -84,30 +86,35 @@ async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>)
 
 /** Sends a chat and returns the provider's completion. Fields that the SDK knows and the provider omitted are null. */
 export function sdkChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
-  const send = (): Promise<UpstreamResponse> => sendWithRetries(parts, chatCall(parts, request, false));
+  const send = (): Promise<UpstreamResponse> => sendWithRetries(parts, buildChatCall(parts, request, { stream: false }));
   return countingFailures(parts, async () => {
+    // Quirks are known bugs of AISBF. With this one, the whole node waits for the provider: the gate holds back all other requests.
     const response = await (parts.node.quirks.has('upstream-blocks-node') ? parts.node.gate.hold(send) : send());
     if (response.status >= 400) {
       const message = errorMessage(response.text);
       throw new UpstreamError(`Error code: ${response.status}${message ? ` - ${message}` : ''}`, response.status);
     }
-    const completion = parse(response.text);
+    const completion = tryParseJson(response.text);
     if (!isObject(completion)) throw new UpstreamError(jsonErrorText(response.text));
     await parts.state.recordSuccess();
     return { kind: 'object', body: sdkDump(completion) };
   });
 }
 
-async function openStream(parts: ProviderParts, request: ChatRequest) {
-  const response = await parts.node.upstream.open(chatCall(parts, request, true));
-  if (response.status < 400) return response;
-  const text = await response.body.text();
-  const body = parse(text);
+/** Returns the message that a real node extracts from the body of a rejected stream request. */
+function streamErrorMessage(text: string): string {
+  const body = tryParseJson(text);
+  if (body === undefined) return text;
   const error = member(body, 'error');
-  const message = isObject(error)
-    ? textOf(error['message']) || 'Unknown error'
-    : textOf(error) || (body === undefined ? text : 'Unknown error');
-  if (response.status === 429) await parts.state.disableFor(Number(response.header('retry-after')) || 60);
+  const message = textOf(isObject(error) ? error['message'] : error);
+  return message || 'Unknown error';
+}
+
+async function openStream(parts: ProviderParts, request: ChatRequest) {
+  const response = await parts.node.upstream.open(buildChatCall(parts, request, { stream: true }));
+  if (response.status < 400) return response;
+  const message = streamErrorMessage(await response.body.text());
+  if (response.status === 429) await parts.state.disableFor(Number(response.header('retry-after')) || DEFAULT_COOLDOWN_SECONDS);
   await parts.state.recordFailure();
   throw new UpstreamError(`Kilo API streaming error (${response.status}): ${message}`);
 }
@@ -119,35 +126,37 @@ const hasFinishReason = (chunk: JsonObject): boolean => {
 
 /**
  * Forwards the provider's chunks, serialised again, and drops all other lines. A stream that ends early counts as a success.
- * With the quirk `sdk-streams-cut`, all types except kilo lose the final chunk and `[DONE]`.
+ * With the quirk `sdk-streams-cut`, all provider types except kilo lose the final chunk and `[DONE]`.
  */
 export async function* sdkStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
-  const isCut = parts.node.quirks.has('sdk-streams-cut') && !parts.config.type.startsWith('kilo');
+  const dropsEnding = parts.node.quirks.has('sdk-streams-cut') && !parts.config.type.startsWith('kilo');
   const response = await countingFailures(parts, () => openStream(parts, request));
-  for await (const line of lines(response.body)) {
+  for await (const line of readLines(response.body)) {
     if (!line.startsWith('data: ')) continue;
     const data = line.slice('data: '.length);
     if (data.trim() === '[DONE]') {
-      if (!isCut) yield 'data: [DONE]\n\n';
+      if (!dropsEnding) yield 'data: [DONE]\n\n';
       break;
     }
-    const chunk = parse(data);
-    if (isObject(chunk) && !(isCut && hasFinishReason(chunk))) yield `data: ${dumps(chunk, { ensureAscii: false })}\n\n`;
+    const chunk = tryParseJson(data);
+    if (!isObject(chunk)) continue;
+    if (dropsEnding && hasFinishReason(chunk)) continue;
+    yield `data: ${dumps(chunk, { ensureAscii: false })}\n\n`;
   }
   await parts.state.recordSuccess();
 }
 
-async function* lines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
+async function* readLines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
-  let rest = '';
+  let partialLine = '';
   try {
     for await (const piece of body) {
-      const parts = (rest + decoder.decode(piece, { stream: true })).split(/\r?\n/);
-      rest = parts.pop() ?? '';
-      yield* parts;
+      const completeLines = (partialLine + decoder.decode(piece, { stream: true })).split(/\r?\n/);
+      partialLine = completeLines.pop() ?? '';
+      yield* completeLines;
     }
   } catch (cause) {
     throw new UpstreamError('peer closed connection without sending complete message body (incomplete chunked read)', undefined, { cause });
   }
-  if (rest !== '') yield rest;
+  if (partialLine !== '') yield partialLine;
 }

@@ -1,8 +1,12 @@
 import type { Topic } from '../recording.js';
 import { chat, get, method } from '../rows.js';
 
-const userChat = '/api/u/alice/chat/completions';
-const wordCheck = '/api/u/alice/none/models';
+// These topics list the requests with which a real node's authentication is recorded. Each row gives an id, a path or model, and the
+// name of the token to send. Without that name, the row sends the global token.
+
+const userChatPath = '/api/u/alice/chat/completions';
+/** `none` is not a valid configuration type, so the node checks the token and then returns 400 without reading any configuration. */
+const tokenCheckPath = '/api/u/alice/none/models';
 
 export const auth: Topic = {
   name: 'auth',
@@ -45,22 +49,22 @@ export const auth: Topic = {
     chat('chat-no-token', 'rotation/rr', { bearer: 'none' }),
     chat('chat-wrong-token', 'rotation/rr', { bearer: 'wrong' }),
     chat('chat-user-token', 'rotation/rr', { bearer: 'user' }),
-    get('user-path-no-token', wordCheck, 'none'),
-    get('user-path-wrong-token', wordCheck, 'wrong'),
-    get('user-path-global', wordCheck),
-    get('user-path-own', wordCheck, 'user'),
-    get('user-path-own-upper-case-token', wordCheck, 'user-upper-case'),
-    get('user-path-scope-api', wordCheck, 'user-scope-api'),
-    get('user-path-scope-mcp', wordCheck, 'user-scope-mcp'),
+    get('user-path-no-token', tokenCheckPath, 'none'),
+    get('user-path-wrong-token', tokenCheckPath, 'wrong'),
+    get('user-path-global', tokenCheckPath),
+    get('user-path-own', tokenCheckPath, 'user'),
+    get('user-path-own-upper-case-token', tokenCheckPath, 'user-upper-case'),
+    get('user-path-scope-api', tokenCheckPath, 'user-scope-api'),
+    get('user-path-scope-mcp', tokenCheckPath, 'user-scope-mcp'),
     get('user-path-inactive', '/api/u/dave/none/models', 'user-inactive'),
     get('user-path-of-another', '/api/u/bob/none/models', 'user'),
     get('user-path-other-case', '/api/u/Alice/none/models', 'user'),
-    get('user-path-admin-on-another', wordCheck, 'user-admin'),
+    get('user-path-admin-on-another', tokenCheckPath, 'user-admin'),
     get('user-path-tiered', '/api/u/bob/none/models', 'user-tiered'),
-    chat('user-chat-global-token', 'user-provider/myp', { path: userChat }),
-    chat('user-chat-scope-mcp', 'user-provider/myp', { path: userChat, bearer: 'user-scope-mcp' }),
-    chat('user-chat-of-another', 'user-provider/myp', { path: userChat, bearer: 'user-without-config' }),
-    chat('user-chat-no-token', 'user-provider/myp', { path: userChat, bearer: 'none' }),
+    chat('user-chat-global-token', 'user-provider/myp', { path: userChatPath }),
+    chat('user-chat-scope-mcp', 'user-provider/myp', { path: userChatPath, bearer: 'user-scope-mcp' }),
+    chat('user-chat-of-another', 'user-provider/myp', { path: userChatPath, bearer: 'user-without-config' }),
+    chat('user-chat-no-token', 'user-provider/myp', { path: userChatPath, bearer: 'none' }),
     get('mcp-user-tools-scope-api', '/mcp/u/alice/tools', 'user-scope-api'),
     get('mcp-tools-user', '/mcp/tools', 'user'),
   ],
@@ -77,12 +81,12 @@ export const authOff: Topic = {
     get('providers-no-token', '/api/v1/providers', 'none'),
     get('user-models', '/api/u/alice/models', 'user'),
     get('user-rotations', '/api/u/alice/rotations', 'user'),
-    get('user-word-models', wordCheck, 'user'),
-    get('user-word-models-no-token', wordCheck, 'none'),
+    get('user-word-models', tokenCheckPath, 'user'),
+    get('user-word-models-no-token', tokenCheckPath, 'none'),
     chat('chat-no-token', 'rotation/rr', { bearer: 'none' }),
-    chat('user-chat-own-provider', 'user-provider/myp', { path: userChat, bearer: 'user' }),
-    chat('user-chat-global-rotation-as-own', 'user-rotation/rr', { path: userChat, bearer: 'user' }),
-    chat('user-chat-own-autoselect', 'user-autoselect/myauto', { path: userChat, bearer: 'user' }),
-    chat('user-chat-global-rotation', 'rotation/rr', { path: userChat, bearer: 'user' }),
+    chat('user-chat-own-provider', 'user-provider/myp', { path: userChatPath, bearer: 'user' }),
+    chat('user-chat-global-rotation-as-own', 'user-rotation/rr', { path: userChatPath, bearer: 'user' }),
+    chat('user-chat-own-autoselect', 'user-autoselect/myauto', { path: userChatPath, bearer: 'user' }),
+    chat('user-chat-global-rotation', 'rotation/rr', { path: userChatPath, bearer: 'user' }),
   ],
 };

@@ -1,7 +1,12 @@
 import type { Topic } from '../recording.js';
 import { chat, post, postText } from '../rows.js';
 
-const v1 = '/api/v1/chat/completions';
+// These topics list the chats with which a real node's behaviour is recorded. Each row gives an id and a model, as `provider/model`.
+// The names come from the configuration of the recorded cluster: `ol1` to `ol3` are Ollama providers, `kiA` and `kiB` are providers of
+// AISBF's type `kilo`, and `rr` is a round-robin rotation. A model such as `fail400` makes the provider return that status.
+// A chat's text defaults to its id, so a row that passes an earlier id as `content` repeats that chat to test the response cache.
+
+const chatPath = '/api/v1/chat/completions';
 const hello = [{ role: 'user', content: 'hello' }];
 
 export const direct: Topic = {
@@ -26,7 +31,7 @@ export const direct: Topic = {
     chat('no-slash', 'rr'),
     chat('colon-rotation', 'rotation:rr'),
     chat('colon-autoselect', 'autoselect:auto1'),
-    post('two-messages-parts', v1, {
+    post('two-messages-parts', chatPath, {
       model: 'ol1/m1',
       messages: [
         { role: 'system', content: 'be brief' },
@@ -46,19 +51,19 @@ export const validation: Topic = {
   name: 'chat-validation',
   about: 'bodies that are no chat',
   rows: [
-    post('empty-object', v1, {}),
-    post('no-messages', v1, { model: 'rotation/rr' }),
-    post('no-model', v1, { messages: hello }),
-    post('model-is-a-number', v1, { model: 7, messages: hello }),
-    post('messages-is-a-text', v1, { model: 'rotation/rr', messages: 'hello' }),
-    post('message-without-role', v1, { model: 'rotation/rr', messages: [{ content: 'hello' }] }),
-    post('content-is-a-number', v1, { model: 'rotation/rr', messages: [{ role: 'user', content: 7 }] }),
-    post('temperature-is-a-word', v1, { model: 'rotation/rr', messages: hello, temperature: 'warm' }),
-    post('stream-is-a-word', v1, { model: 'rotation/rr', messages: hello, stream: 'perhaps' }),
-    post('body-is-a-list', v1, []),
-    postText('not-json', v1, 'this is not json'),
-    postText('cut-json', v1, '{"model":"rotation/rr","messages":[{"role":"user"'),
-    postText('no-body', v1, ''),
+    post('empty-object', chatPath, {}),
+    post('no-messages', chatPath, { model: 'rotation/rr' }),
+    post('no-model', chatPath, { messages: hello }),
+    post('model-is-a-number', chatPath, { model: 7, messages: hello }),
+    post('messages-is-a-text', chatPath, { model: 'rotation/rr', messages: 'hello' }),
+    post('message-without-role', chatPath, { model: 'rotation/rr', messages: [{ content: 'hello' }] }),
+    post('content-is-a-number', chatPath, { model: 'rotation/rr', messages: [{ role: 'user', content: 7 }] }),
+    post('temperature-is-a-word', chatPath, { model: 'rotation/rr', messages: hello, temperature: 'warm' }),
+    post('stream-is-a-word', chatPath, { model: 'rotation/rr', messages: hello, stream: 'perhaps' }),
+    post('body-is-a-list', chatPath, []),
+    postText('not-json', chatPath, 'this is not json'),
+    postText('cut-json', chatPath, '{"model":"rotation/rr","messages":[{"role":"user"'),
+    postText('no-body', chatPath, ''),
     post('user-path-no-messages', '/api/u/alice/chat/completions', { model: 'user-provider/myp' }, 'user'),
   ],
 };

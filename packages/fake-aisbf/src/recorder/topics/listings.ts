@@ -1,6 +1,9 @@
 import type { Topic } from '../recording.js';
 import { get } from '../rows.js';
 
+// These topics list the requests with which a real node's listings are recorded. Each row gives an id, a path and the name of the token to
+// send (by default the global one). Names such as `ol1`, `kiA`, `rr` and `auto1` are providers, rotations and autoselects of that node.
+
 export const listings: Topic = {
   name: 'listings',
   about: 'what a node says it has: ids, models, providers, rotations, autoselects',
