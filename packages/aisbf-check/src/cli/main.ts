@@ -24,7 +24,7 @@ import { groupCommands, OTHER_COMMANDS } from './registry/command-groups.js';
 import { addedCommands, loadCommandPackage } from './registry/command-packages.js';
 import { replayCommand } from './replay/command.js';
 
-/** Wraps a stream so that printed `aisbf-check ...` commands are rewritten to the form in which the user started the tool. */
+/** Wraps a stream so that printed `aisbf-check ...` commands get the prefix `npx` if the user needs it to run them. */
 const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
   get isTTY() {
     return stream.isTTY;
@@ -39,12 +39,11 @@ const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
 async function commandsOfPackages(argv: readonly string[], io: Io): Promise<readonly Command[]> {
   const commandName = argv.find((word) => !word.startsWith('-')) ?? '';
   const commandPackage = await loadCommandPackage(commandName, io.cwd);
-  return (
-    commandPackage?.commands({ Command, InvalidArgumentError, io, Option }) ??
-    addedCommands.map(([name, description]) => new Command(name).description(description))
-  );
+  const packageCommands = commandPackage?.commands({ Command, InvalidArgumentError, io, Option });
+  return packageCommands ?? addedCommands.map(([name, description]) => new Command(name).description(description));
 }
 
+/** Rewords an error of commander in the style of this tool's other errors. */
 const writeUsageError = (text: string, write: (text: string) => void): void =>
   write(text.replace(/^error: /, 'Failed to read the command line: ').replace(/\n*$/, '\nPlease see aisbf-check --help.\n'));
 
@@ -80,16 +79,15 @@ async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
   ])) {
     program.addCommand(command);
   }
+  // The shell calls this hidden command for tab completion.
   program.addCommand(
     completeCommand(io, (words) => buildProgram(words, io)),
     { hidden: true },
   );
-  disableExit(
-    program,
-    (text) => void io.stdout.write(text),
-    (text) => void io.stderr.write(text),
-  );
-  warnOfRepeatedCluster(program, (text) => void io.stderr.write(text));
+  const writeOut = (text: string): void => void io.stdout.write(text);
+  const writeErr = (text: string): void => void io.stderr.write(text);
+  disableExit(program, writeOut, writeErr);
+  warnOfRepeatedCluster(program, writeErr);
   return program;
 }
 
@@ -100,6 +98,7 @@ async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
  * @returns the exit code
  */
 export async function main(argv: readonly string[]): Promise<number> {
+  // A command reports its exit code by calling `io.end`.
   const ended: { code: number | undefined } = { code: undefined };
   const io: Io = {
     stdout: withRunnableCommands(process.stdout),

@@ -8,35 +8,49 @@ import { findAccessProblem } from './access-problem.js';
 import { type VerifyResult, verifyReport } from './report.js';
 import { targetNodeOf, type VerifyOptions } from './target-node.js';
 
+// `contract verify` observes how a node behaves (one `Sight` for each behaviour), and compares that with each known AISBF release.
+// A `Likeness` is the comparison with one release, and its `departures` are the behaviours that differ.
+
 /** A node matches a release only if more than this share of the compared behaviours are equal. */
 const MIN_MATCH_RATIO = 0.5;
 
-/** Returns the best matching release and all that are tied with it. `same` of `of` behaviours are equal, and `facts` counts differences. */
+/** Returns the best matching release and all that are tied with it, or none if even the best one matches too little. */
 function bestMatches(ranking: readonly Likeness[]): readonly Likeness[] {
   const [best] = ranking;
-  if (best === undefined || best.same <= best.of * MIN_MATCH_RATIO) return [];
-  return ranking.filter(({ facts, same }) => facts === best.facts && same === best.same);
+  if (best === undefined) return [];
+  const { same: equalCount, of: comparedCount, facts: differenceCount } = best;
+  if (equalCount <= comparedCount * MIN_MATCH_RATIO) return [];
+  return ranking.filter((release) => release.facts === differenceCount && release.same === equalCount);
 }
 
 /** Returns 0 if the node equals a release in every behaviour, 1 if it differs, and 2 if a behaviour could not be observed. */
 function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]): 0 | 1 | 2 {
-  if (best === undefined || best.of === 0) return 2;
-  if (best.departures.length > 0) return 1;
-  return observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user') ? 2 : 0;
+  if (best === undefined) return 2;
+  const { of: comparedCount, departures } = best;
+  if (comparedCount === 0) return 2;
+  if (departures.length > 0) return 1;
+  // `gap` is the reason why a behaviour was not observed. The user's token is optional, so `needs-user` is acceptable.
+  const isIncomplete = observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user');
+  return isIncomplete ? 2 : 0;
 }
 
-function documentOf({ url, order, like, sights }: VerifyResult, exitCode: number, problem: string | null): object {
-  const [best] = order;
+/** Builds the output of `--json`. */
+function jsonDocument(
+  { url, order: ranking, like: matches, sights: observations }: VerifyResult,
+  exitCode: number,
+  problem: string | null,
+): object {
+  const [best] = ranking;
   return {
     version: 1,
     url,
     problem,
-    like: like.map(({ name }) => name),
+    like: matches.map(({ name }) => name),
     same: best?.same ?? 0,
     of: best?.of ?? 0,
     departures: best?.departures ?? [],
-    notSeen: sights.filter(({ seen }) => seen === undefined).map(({ id, gap, why }) => ({ id, gap, why })),
-    releases: order.map(({ name, same, of }) => ({ name, same, of })),
+    notSeen: observations.filter(({ seen: response }) => response === undefined).map(({ id, gap, why }) => ({ id, gap, why })),
+    releases: ranking.map(({ name, same, of }) => ({ name, same, of })),
     exitCode,
   };
 }
@@ -45,14 +59,17 @@ function documentOf({ url, order, like, sights }: VerifyResult, exitCode: number
 async function probeBehaviours(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
   const progress = movingLine(io.stderr);
   let sent = 0;
+  // `look` sends the requests of each behaviour in turn, and calls back after each behaviour.
   const firstPass = await look(node, behaviours, ({ title }) => {
     sent += 1;
     progress.show(`sent ${sent} of ${behaviours.length} · ${title}`);
   });
   // Nothing is repeated if the server matches no release (it is not a node) or has stopped responding.
-  const [best] = firstPass.some(({ gap }) => gap === 'given-up') ? [] : bestMatches(likest(releases, firstPass));
+  const hasStoppedResponding = firstPass.some(({ gap }) => gap === 'given-up');
+  const [best] = hasStoppedResponding ? [] : bestMatches(likest(releases, firstPass));
   const differingIds = best?.departures.map(({ id }) => id) ?? [];
   if (differingIds.length > 0) progress.show(`repeating ${differingIds.length} that differ`);
+  // `steadied` repeats the differing behaviours, and marks those whose response varies.
   const observations = await steadied(node, behaviours, firstPass, new Set(differingIds));
   progress.clear();
   // A response that differs from every release is printed, and may quote a provider's URL or key.
@@ -66,12 +83,12 @@ export async function verifyContract(options: VerifyOptions, io: Io): Promise<vo
   try {
     const releases = knownReleases();
     const problem = await findAccessProblem(node, releases);
-    const sights = problem === undefined ? await probeBehaviours(node, releases, io) : [];
-    const order = problem === undefined ? likest(releases, sights) : [];
-    const result: VerifyResult = { url: node.url, releases, order, like: bestMatches(order), sights };
-    const exitCode = exitCodeOf(order[0], sights);
+    const observations = problem === undefined ? await probeBehaviours(node, releases, io) : [];
+    const ranking = problem === undefined ? likest(releases, observations) : [];
+    const result: VerifyResult = { url: node.url, releases, order: ranking, like: bestMatches(ranking), sights: observations };
+    const exitCode = exitCodeOf(ranking[0], observations);
     if (problem !== undefined) io.stderr.write(`${problem}\n`);
-    if (options.json) io.stdout.write(`${JSON.stringify(documentOf(result, exitCode, problem ?? null), null, 2)}\n`);
+    if (options.json) io.stdout.write(`${JSON.stringify(jsonDocument(result, exitCode, problem ?? null), null, 2)}\n`);
     else if (problem === undefined) io.stdout.write(terminalText(verifyReport(result, reportStyle(io))));
     io.end(exitCode);
   } finally {

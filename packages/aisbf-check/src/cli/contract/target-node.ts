@@ -26,7 +26,7 @@ const TUNNEL_LIMITS = { connectTimeoutMs: 10_000, headersTimeoutMs: 60_000 };
 /** Matches tokens that an HTTP header can carry. */
 const HEADER_SAFE = /^[\x21-\x7e]+$/;
 
-/** Returns the token of an option. The value `${NAME}` is read from the environment. */
+/** Returns the token that an option gives. If the option's value has the form `${NAME}`, the token is read from that environment variable. */
 function readToken(option: string, given: string, env: Io['env']): string {
   const name = /^\$\{(\w+)\}$/.exec(given)?.[1];
   const value = name === undefined ? given : env[name];
@@ -66,9 +66,11 @@ async function readCaFile(path: string): Promise<string> {
   }
 }
 
-/** Connects by CONNECT through the proxy of `--proxy`. Without that option it connects directly, and ignores the proxy variables. */
+/** Builds the HTTP agent for the node. The agent tunnels through the proxy of `--proxy`. Without that option, it connects directly. */
 function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, proxyOption: string | undefined, env: Io['env']): Agent {
-  const server = proxyOption === undefined || proxyOption === NO_PROXY_AT_ALL ? undefined : proxyFor(address, saidProxy(proxyOption, env));
+  const isDirect = proxyOption === undefined || proxyOption === NO_PROXY_AT_ALL;
+  // `saidProxy` parses the option, and `proxyFor` returns undefined if the address is exempt from the proxy.
+  const server = isDirect ? undefined : proxyFor(address, saidProxy(proxyOption, env));
   if (server === undefined) return new Agent({ connect: tlsOptions });
   const direct = buildConnector(tlsOptions);
   return new Agent({ connect: throughTunnel(server, new URL(address), { limits: TUNNEL_LIMITS, lookup }, direct) });
@@ -84,8 +86,8 @@ export async function targetNodeOf({ url, token, userToken, username, ca, proxy 
     throw new UsageError('Failed to send requests as a user: --user-token and --username go together. Please give both, or neither.');
   }
   const globalToken = readToken('--token', token, env);
-  const user =
-    userToken === undefined || username === undefined ? {} : { user: { name: username, token: readToken('--user-token', userToken, env) } };
+  const hasUser = userToken !== undefined && username !== undefined;
+  const user = hasUser ? { user: { name: username, token: readToken('--user-token', userToken, env) } } : {};
   const tlsOptions = ca === undefined ? {} : { ca: await readCaFile(ca) };
   return { url: address, token: globalToken, ...user, dispatcher: dispatcherTo(address, tlsOptions, proxy, env) };
 }

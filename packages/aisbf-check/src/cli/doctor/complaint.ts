@@ -1,4 +1,4 @@
-/** One line of the output of `doctor`. Despite the name, it may also report that something is fine. */
+/** One line of the output of `aisbf-check doctor`, which checks the setup. A line reports a success, a problem or a note. */
 export interface Complaint {
   readonly title: string;
   /** A `note` is information, and does not mean that anything is wrong. */
@@ -6,6 +6,6 @@ export interface Complaint {
   readonly detail: string;
   /** Commands that the user can copy to fix the problem. */
   readonly copy?: readonly string[];
-  /** Lines to paste into a spec file. */
+  /** Suggested tests, as YAML lines that the user can paste into a spec file (a file of user-written tests). */
   readonly specs?: readonly string[];
 }

@@ -9,12 +9,20 @@ import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
 
-const stateOf = (status: TestResult['status']): Complaint['state'] =>
-  status === 'pass' ? 'ok' : status === 'fail' || status === 'unknown' ? 'problem' : 'note';
+// `doctor` runs a few checks against the cluster, and turns their results into lines of output. The type of such a line is `Complaint`.
+// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`). The `part` of a test case says which aspect of the check it covers.
+
+function stateOf(status: TestResult['status']): Complaint['state'] {
+  if (status === 'pass') return 'ok';
+  return status === 'fail' || status === 'unknown' ? 'problem' : 'note';
+}
+
+const casesOfCheck = (cases: readonly JudgedCase[], checkId: string): readonly JudgedCase[] =>
+  cases.filter(({ cell }) => cell.check === checkId);
 
 /** Summarises the `node-health` results of one node as a line of `doctor`. */
 function nodeComplaint(node: string, cases: readonly JudgedCase[]): Complaint {
-  const healthCases = cases.filter(({ cell }) => cell.node === node && cell.check === 'node-health');
+  const healthCases = casesOfCheck(cases, 'node-health').filter(({ cell }) => cell.node === node);
   const failed = healthCases.find(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'not-applicable');
   if (healthCases.length === 0) return { title: `node ${node}`, state: 'note', detail: 'not tested: it is drained' };
   return failed === undefined
@@ -39,29 +47,37 @@ function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: Judged
 /** Turns the result of a MySQL or Redis permission check into a line. */
 function storeComplaint(id: string, title: string, result: TestResult): Complaint {
   const copy = linesToCopy(result);
-  const lines = copy.length === 0 ? {} : { copy };
-  return { title: id, state: stateOf(result.status), detail: result.status === 'pass' ? title : result.reason, ...lines };
+  const grantCommands = copy.length === 0 ? {} : { copy };
+  return { title: id, state: stateOf(result.status), detail: result.status === 'pass' ? title : result.reason, ...grantCommands };
 }
 
-/** Reports how many nodes receive requests through the balancer. Fewer than 2 is a problem. */
-function reachComplaints({ nodes, entry }: Cluster, cases: readonly JudgedCase[]): readonly Complaint[] {
-  const reach = cases.filter(({ cell }) => cell.check === 'balancer-parity' && cell.part === 'reach');
-  if (entry === undefined || nodes.length < 2 || reach.length === 0) return [];
+/**
+ * Reports how many nodes receive requests through the balancer. Fewer than 2 is a problem.
+ * @param reachCases one test case for each node, which passes if the balancer reached that node
+ */
+function reachComplaints({ nodes, entry: balancer }: Cluster, reachCases: readonly JudgedCase[]): readonly Complaint[] {
+  const [firstCase] = reachCases;
+  const balancesSeveralNodes = balancer !== undefined && nodes.length >= 2;
+  if (!balancesSeveralNodes || firstCase === undefined) return [];
   const title = 'nodes behind the balancer';
-  const conclusive = reach.filter(({ verdict }) => verdict.status === 'pass' || verdict.status === 'fail');
-  const reached = reach.filter(({ verdict }) => verdict.status === 'pass').length;
-  if (reached > 1) return [{ title, state: 'ok', detail: `${reached} of ${reach.length} receive requests` }];
-  if (conclusive.length < reach.length) return [{ title, state: 'note', detail: reach[0]?.verdict.reason ?? '' }];
-  return [{ title, state: 'problem', detail: `${reached} of ${reach.length} receive requests` }];
+  const reachedCount = reachCases.filter(({ verdict }) => verdict.status === 'pass').length;
+  const detail = `${reachedCount} of ${reachCases.length} receive requests`;
+  if (reachedCount > 1) return [{ title, state: 'ok', detail }];
+  const isConclusive = reachCases.every(({ verdict }) => verdict.status === 'pass' || verdict.status === 'fail');
+  if (!isConclusive) return [{ title, state: 'note', detail: firstCase.verdict.reason }];
+  return [{ title, state: 'problem', detail }];
+}
+
+/** Names a test case of the `tls` check. Its target is a node, the balancer, or a neighbour (another environment, such as staging). */
+function tlsTitle({ node, entry: balancer, part }: JudgedCase['cell']): string {
+  if (node !== undefined) return part === undefined ? `certificate of ${node}` : `TLS of ${node}`;
+  return balancer === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
 }
 
 /** The built-in checks that show whether a cluster is ready for a full run. */
 const READINESS_CHECK_IDS: readonly string[] = ['node-health', 'identities', 'clock-skew', 'tls', 'balancer-parity'];
 
-/**
- * Runs the part of `doctor` that contacts the cluster: host names, nodes, tokens, MySQL and Redis. It only reads, and causes no completion.
- * Each returned `Complaint` is one line of output, which may also say that something is fine.
- */
+/** Runs the checks of `doctor` that contact the cluster: host names, nodes, tokens, MySQL and Redis. They only read, and send no chat. */
 export async function examineCluster(cluster: Cluster, signal: AbortSignal): Promise<readonly Complaint[]> {
   const readinessChecks = allChecks.filter(({ id }) => READINESS_CHECK_IDS.includes(id));
   const readOnly: Cluster = { ...cluster, allow: [], waivers: [] };
@@ -70,36 +86,28 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     resolveHostNames(cluster),
     runChecks({ cluster: readOnly, checks: [...readinessChecks, ...storeChecks, traffic], signal }),
   ]);
-  const stores = storeChecks.map(({ id, title, layer }): Complaint => {
-    const result = view.cells.find(({ cell }) => cell.check === id)?.verdict;
+  const cases = view.cells;
+  const resultOfCheck = (checkId: string): TestResult | undefined => cases.find(({ cell }) => cell.check === checkId)?.verdict;
+  const storeLines = storeChecks.map(({ id, title, layer }): Complaint => {
+    const result = resultOfCheck(id);
     if (result !== undefined) return storeComplaint(id, title, result);
     const why = view.record.planned?.notApplicable.find(({ check }) => check === id)?.why ?? 'not tested';
     return { title: layer === 'database' ? 'MySQL' : 'Redis', state: 'note', detail: why };
   });
+  // A missing or rejected account is reported once, even if several checks need it.
+  const distinctStoreLines = storeLines.filter(({ detail }, index) => storeLines.findIndex((other) => other.detail === detail) === index);
+  const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ cell }) => cell.part === 'reach');
   return [
     ...nameComplaints(cluster, resolutions),
     ...sameNodeComplaints(cluster, resolutions),
-    ...cluster.nodes.map(({ id }) => nodeComplaint(id, view.cells)),
-    ...caseComplaints(
-      view.cells.filter(({ cell }) => cell.check === 'tls'),
-      ({ node, entry, part }) =>
-        node === undefined
-          ? `certificate of ${entry === undefined ? `neighbour ${part}` : 'the balancer'}`
-          : `${part === undefined ? 'certificate' : 'TLS'} of ${node}`,
-    ),
-    ...caseComplaints(
-      view.cells.filter(({ cell }) => cell.check === 'clock-skew'),
-      ({ node, part }) => `clock of ${node ?? part}`,
-    ),
-    ...caseComplaints(
-      view.cells.filter(({ cell }) => cell.check === 'balancer-parity' && cell.part === 'reach'),
-      ({ node }) => `balancer to ${node}`,
-    ),
-    ...reachComplaints(cluster, view.cells),
-    ...cluster.identities.map(({ id }) => tokenComplaint(id, view.cells)),
-    ...authenticationComplaints(view.cells),
-    // A missing or rejected account is reported once, even if several checks need it.
-    ...stores.filter(({ detail }, index) => stores.findIndex((other) => other.detail === detail) === index),
-    ...trafficComplaints(view.cells.find(({ cell }) => cell.check === traffic.id)?.verdict, cluster),
+    ...cluster.nodes.map(({ id }) => nodeComplaint(id, cases)),
+    ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),
+    ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part: store }) => `clock of ${node ?? store}`),
+    ...caseComplaints(reachCases, ({ node }) => `balancer to ${node}`),
+    ...reachComplaints(cluster, reachCases),
+    ...cluster.identities.map(({ id }) => tokenComplaint(id, cases)),
+    ...authenticationComplaints(cases),
+    ...distinctStoreLines,
+    ...trafficComplaints(resultOfCheck(traffic.id), cluster),
   ];
 }

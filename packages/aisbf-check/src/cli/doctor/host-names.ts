@@ -4,7 +4,9 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { type Resolution, resolveName } from '../../probe/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
 
-/** An HTTP target from the cluster file: a node, the balancer or a neighbouring environment. */
+// `doctor` checks here that the host names in the cluster file resolve as they should. Each `Complaint` is one line of its output.
+
+/** An HTTP target from the cluster file: a node, the balancer, or a neighbour (another environment, such as staging). */
 interface NamedHost {
   readonly title: string;
   readonly url: string;
@@ -12,24 +14,28 @@ interface NamedHost {
   readonly isSingleMachine: boolean;
 }
 
+/** Lists the targets of the cluster file, except drained nodes (those taken out of service). */
+function allHostsOf({ nodes, entry: balancer, neighbours }: Cluster): readonly NamedHost[] {
+  const activeNodes = nodes.filter(({ drain }) => drain === undefined);
+  const hosts: NamedHost[] = activeNodes.map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true }));
+  if (balancer !== undefined) hosts.push({ title: 'name of the balancer', url: balancer.url, isSingleMachine: false });
+  for (const { name, probe } of neighbours) {
+    if (probe !== undefined) hosts.push({ title: `name of neighbour ${name}`, url: probe.url, isSingleMachine: true });
+  }
+  return hosts;
+}
+
 /** Skips targets behind a proxy, because the proxy resolves their names and may get other results than this machine. */
 const directHostsOf = (cluster: Cluster): readonly NamedHost[] =>
   allHostsOf(cluster).filter(({ url }) => proxyFor(url, cluster.proxy) === undefined);
 
-const allHostsOf = (cluster: Cluster): readonly NamedHost[] => [
-  ...cluster.nodes
-    .filter(({ drain }) => drain === undefined)
-    .map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true })),
-  ...(cluster.entry === undefined ? [] : [{ title: 'name of the balancer', url: cluster.entry.url, isSingleMachine: false }]),
-  ...cluster.neighbours.flatMap(({ name, probe }) =>
-    probe === undefined ? [] : [{ title: `name of neighbour ${name}`, url: probe.url, isSingleMachine: true }],
-  ),
-];
-
 /** Returns the host of a URL without the brackets of an IPv6 address, which a resolver does not accept. */
 export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
+/** The results of the repeated lookups, by host name. */
 export type Resolutions = ReadonlyMap<string, readonly Resolution[]>;
+
+const isIpAddress = (host: string): boolean => isIP(host) !== 0;
 
 /** Each name is resolved several times, to detect one whose addresses change between lookups. */
 const LOOKUPS_PER_NAME = 3;
@@ -40,7 +46,8 @@ export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
   const found = await Promise.all(
     names.map(async (name) => {
       const resolutions: Resolution[] = [];
-      for (let lookup = 0; lookup < (isIP(name) === 0 ? LOOKUPS_PER_NAME : 1); lookup += 1) resolutions.push(await resolveName(name));
+      const lookupCount = isIpAddress(name) ? 1 : LOOKUPS_PER_NAME;
+      for (let lookup = 0; lookup < lookupCount; lookup += 1) resolutions.push(await resolveName(name));
       return [name, resolutions] as const;
     }),
   );
@@ -53,9 +60,10 @@ const isVersion4 = (address: string): boolean => isIP(address) === 4;
 const isSeveralMachines = (addresses: readonly string[]): boolean =>
   addresses.filter(isVersion4).length > 1 || addresses.filter((address) => !isVersion4(address)).length > 1;
 
+/** Returns the line for one host name. An IP address gets no line. */
 function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: readonly Resolution[]): readonly Complaint[] {
   const name = hostOf(url);
-  if (isIP(name) !== 0) return [];
+  if (isIpAddress(name)) return [];
   const failedLookup = resolutions.find(({ addresses }) => addresses.length === 0);
   if (failedLookup !== undefined)
     return [{ title, state: 'problem', detail: `${name} does not resolve (${failedLookup.problem ?? 'no address'})` }];
@@ -80,11 +88,15 @@ function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: 
 export const nameComplaints = (cluster: Cluster, found: Resolutions): readonly Complaint[] =>
   directHostsOf(cluster).flatMap((host) => nameComplaint(host, found.get(hostOf(host.url)) ?? []));
 
-/** Returns a key for each endpoint of a node: its IP address and port, plus the path, Host header and SNI that a shared proxy routes by. */
+/**
+ * Returns a comparable key for each IP address of a node. The key includes the port, path, Host header and TLS server name, because one
+ * reverse proxy may route to several nodes by any of these.
+ */
 function endpointsOf({ url, host, tls }: ClusterNode, found: Resolutions): readonly string[] {
   const { protocol, port, pathname } = new URL(url);
-  const addresses = found.get(hostOf(url))?.flatMap((one) => one.addresses) ?? [];
-  const routing = [port === '' ? (protocol === 'https:' ? '443' : '80') : port, pathname, host ?? '', tls?.serverName ?? ''];
+  const addresses = found.get(hostOf(url))?.flatMap((resolution) => resolution.addresses) ?? [];
+  const defaultPort = protocol === 'https:' ? '443' : '80';
+  const routing = [port || defaultPort, pathname, host ?? '', tls?.serverName ?? ''];
   // A name that does not resolve is compared as text.
   return (addresses.length === 0 ? [hostOf(url)] : addresses).map((address) => JSON.stringify([address, ...routing]));
 }

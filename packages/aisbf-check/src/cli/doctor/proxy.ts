@@ -5,10 +5,13 @@ import { proxyDocument, proxyText } from '../../report/proxy-text.js';
 import type { Io } from '../process/io.js';
 import type { Complaint } from './complaint.js';
 
-/** Returns true if the proxy variables of the environment would apply to this cluster under `proxy: env`. */
+/** Returns true if HTTP_PROXY or HTTPS_PROXY would apply to any target of this cluster, had the cluster file set `proxy: env`. */
 function hasProxyInEnvironment(cluster: Cluster, env: Io['env']): boolean {
+  // This resolves the setting as the option `--proxy env` would. That setting refers to no file, so `readFile` is a stub.
   const resolved = resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
-  return resolved.ok && proxyUses({ ...cluster, proxy: resolved.value }).some(({ proxy }) => proxy !== undefined);
+  if (!resolved.ok) return false;
+  const targets = proxyUses({ ...cluster, proxy: resolved.value });
+  return targets.some(({ proxy }) => proxy !== undefined);
 }
 
 /** Returns the line of `doctor` about proxies: which targets use the declared proxy, or that the proxy variables are set but ignored. */
@@ -16,11 +19,13 @@ export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Comp
   const title = 'proxy';
   const declared = proxyDocument(cluster);
   if (declared !== undefined) {
-    const isUsed = Object.values(declared.places).some((url) => url !== null);
+    const { places: proxyUrlByTarget } = declared;
+    const isUsed = Object.values(proxyUrlByTarget).some((url) => url !== null);
     return [{ title, state: isUsed ? 'ok' : 'note', detail: proxyText(declared) }];
   }
   if (!hasProxyInEnvironment(cluster, env)) return [];
-  const setVariables = PROXY_VARIABLES.filter((name) => !/^no_proxy$/i.test(name) && (env[name] ?? '') !== '').join(', ');
+  const proxyUrlVariables = PROXY_VARIABLES.filter((name) => !/^no_proxy$/i.test(name));
+  const setVariables = proxyUrlVariables.filter((name) => Boolean(env[name])).join(', ');
   return [
     {
       title,

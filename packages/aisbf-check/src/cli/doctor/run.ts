@@ -18,6 +18,8 @@ import { examineCluster } from './examine-cluster.js';
 import { proxyComplaints } from './proxy.js';
 import { specComplaints } from './specs.js';
 
+// `doctor` checks that this machine and the cluster are ready for a run. Each `Complaint` is one line of its output, good or bad.
+
 export interface DoctorOptions {
   readonly cluster?: string;
   readonly proxy?: string;
@@ -28,6 +30,7 @@ export interface DoctorOptions {
 
 const MARK = { ok: '✓', problem: '✗', note: '–' } as const;
 
+/** This YAML comment precedes the suggested specs (user-written tests). */
 const SPECS_HINT = "# Paste these into a spec file. The counts include the chats of aisbf-check, except the test user's.";
 
 function checkNodeVersion(): Complaint {
@@ -40,9 +43,11 @@ function checkNodeVersion(): Complaint {
   };
 }
 
+/** Asks the optional lab package whether this machine has what a lab needs. */
 async function checkLabEngines({ cwd }: Io): Promise<readonly Complaint[]> {
   try {
-    return (await (await loadCommandPackage('lab', cwd, 'doctor'))?.examine()) ?? [];
+    const labPackage = await loadCommandPackage('lab', cwd, 'doctor');
+    return (await labPackage?.examine()) ?? [];
   } catch (error) {
     if (!(error instanceof NotInstalled)) throw error;
     return [{ title: 'lab', state: 'note', detail: `not installed: ${error.install}` }];
@@ -60,6 +65,7 @@ async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<
   }
 }
 
+/** Validates the cluster file, and then probes the cluster that it describes. */
 async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Complaint[]> {
   const file = await findOptionalClusterFile(options, io);
   if (file === undefined) {
@@ -73,7 +79,8 @@ async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Co
   }
   const customChecks = await loadOwnChecks(file);
   const fileProblems: Complaint[] = [];
-  const loaded = await loadCluster(file, { ...io.env }, idsOf([...allChecks, ...customChecks]), (problem) =>
+  const checkIds = idsOf([...allChecks, ...customChecks]);
+  const loaded = await loadCluster(file, { ...io.env }, checkIds, (problem) =>
     fileProblems.push({ title: 'cluster file', state: 'problem', detail: formatProblem(problem, file) }),
   );
   const cluster = withProxy(loaded, options.proxy, io.env);
@@ -92,12 +99,13 @@ function render(complaints: readonly Complaint[], color: boolean): string {
   const paint = { ok: style.green, problem: style.red, note: style.dim };
   const width = Math.max(...complaints.map(({ title }) => title.length));
   return complaints
-    .flatMap(({ title, state, detail, copy = [], specs = [] }) => [
-      `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}`,
-      ...(copy.length === 0 ? [] : ['run this, with the host of the account:', ...copy]).map((line) => `    ${line}`),
+    .flatMap(({ title, state, detail, copy: commands = [], specs = [] }) => {
+      const statusLine = `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}`;
+      const commandLines = commands.length === 0 ? [] : ['run this, with the host of the account:', ...commands];
       // Indentation has a meaning in YAML, so these lines begin in the first column.
-      ...(specs.length === 0 ? [] : ['', SPECS_HINT, ...specs, '']),
-    ])
+      const yamlLines = specs.length === 0 ? [] : ['', SPECS_HINT, ...specs, ''];
+      return [statusLine, ...commandLines.map((line) => `    ${line}`), ...yamlLines];
+    })
     .map((line) => `${line}\n`)
     .join('');
 }
@@ -107,7 +115,10 @@ export async function runDoctor(options: DoctorOptions, io: Io): Promise<void> {
   const [engineLines, clusterLines] = await Promise.all([options.lab === false ? [] : checkLabEngines(io), checkCluster(options, io)]);
   const complaints = [checkNodeVersion(), ...clusterLines, ...engineLines];
   io.stdout.write(options.json ? `${JSON.stringify(complaints, null, 2)}\n` : terminalText(render(complaints, reportStyle(io).color)));
-  // Without a cluster file, the cluster part is a single note.
-  const hasNothingToTest = clusterLines.length === 1 && engineLines.every(({ state }) => state !== 'ok');
-  io.end(hasNothingToTest || complaints.some(({ state }) => state === 'problem') ? 1 : 0);
+  // Without a cluster file, `checkCluster` returns a single note.
+  const lacksClusterFile = clusterLines.length === 1;
+  const canRunLab = engineLines.some(({ state }) => state === 'ok');
+  const hasNothingToTest = lacksClusterFile && !canRunLab;
+  const hasProblem = complaints.some(({ state }) => state === 'problem');
+  io.end(hasNothingToTest || hasProblem ? 1 : 0);
 }

@@ -19,20 +19,34 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import type { BracketRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
 
-/** Returns one of each statement that the checks send with the account in `mysql.url`. `doctor` runs them to test its permissions. */
+// `doctor` tests the permissions of the MySQL and Redis accounts by sending a sample of every statement that the checks send.
+// This file collects those samples from the checks.
+
+/** Selects the first of a check's repeated readings of a clock. */
+const FIRST_READING = 0;
+
+/** Returns one of each statement that the checks send with the account in `mysql.url`. */
 export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
   const route = completionRoute(ctx);
-  const user = dashboardTestUser(ctx);
-  const clock = clockRequest(ctx, { kind: 'mysql', name: 'mysql' }, 0);
+  const testUser = dashboardTestUser(ctx);
+  const clock = clockRequest(ctx, { kind: 'mysql', name: 'mysql' }, FIRST_READING);
   return [
+    // These read the schema.
     columnsRequest(ctx),
     ...inventoryRequests(ctx),
+    // These read the state and the owner of each token.
     ...userIdentities(ctx.cluster).map((identity) => activeTokenRequest(ctx, identity)),
     ...ctx.cluster.identities.map((identity) => ownerRequest(ctx, identity)),
     ...(route === undefined ? [] : [usageCount(route)]),
-    ...writersOf(ctx).flatMap((writer) => (writer.model.kind === 'user-provider' ? [userEndpointRequest(writer)] : [])),
+    // These read the endpoints of users' own providers. A "writer" is a chat that can put an entry into the response cache.
+    ...writersOf(ctx)
+      .filter(({ model }) => model.kind === 'user-provider')
+      .map((writer) => userEndpointRequest(writer)),
+    // These find the users who have a route with the same id as a global route.
     ...globalRoutesOf(ctx).map(({ model }) => tenantsRequest(model.id)),
-    ...(user === undefined ? [] : [leftoversRequest(user)]),
+    // This finds test data that earlier runs left behind.
+    ...(testUser === undefined ? [] : [leftoversRequest(testUser)]),
+    // These read the server's clock, connections and settings, and the tables of a token lookup.
     ...(clock.kind === 'sql' ? [clock] : []),
     connectionsRequest('first'),
     settingsRequest,
@@ -40,12 +54,14 @@ export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
   ];
 }
 
-/** No user has this name, so the canary statements need all their permissions but change no row. */
+/** No user has this name. A write statement for this user still needs its permission, but changes no row. */
 const NONEXISTENT_USER: Identity = { id: 'nobody', kind: 'user', username: 'aisbf-check: no such user', token: new Secret('none', 'none') };
 
 /** Returns the statements with which checks write and delete a canary (test) row through `mysql.writeUrl`, each as a separate request. */
 export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
   const row = tokenRow(ctx, NONEXISTENT_USER, 'doctor');
+  // A "bracket" is a probe that runs `setup` statements before its requests (`stimuli`). Here it only carries one statement.
+  // The effect is `read`, because the statement changes no row.
   return [row.deleteLeftovers, row.insert, row.count, row.setActive(0), row.remove].map((statement) =>
     bracketRequest({ title: `right for: ${statement.key}`, effect: 'read', setup: [{ ...statement, effect: 'read' }], stimuli: [] }),
   );
@@ -54,7 +70,7 @@ export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
 /** Returns the statements that checks send with the account in `mysql.nodesAccount`. */
 export const nodesAccountReads = (ctx: CheckContext): readonly SqlRequest[] => [visibleRequest(ctx)];
 
-/** One of each command that checks send to Redis. SELECT is not listed, because it is sent before all others. */
+/** One of each command that checks send to Redis. SELECT is not listed, because it is sent anyway before the other commands. */
 export const redisCommands: readonly RedisRequest[] = [
   redisRequest({ name: 'ttl', key: 'aisbf-check:doctor' }),
   redisRequest({ name: 'time' }),

@@ -9,6 +9,9 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { accountOf, readGrants, redisAcl, writeGrants } from './grants.js';
 import { canaryStatements, mysqlReads, nodesAccountReads, redisCommands } from './statements.js';
 
+// With these checks, `doctor` tests the permissions of the MySQL and Redis accounts. In a check, `cells` lists the test cases,
+// `worstCase` is the highest cost of one, and `judge` evaluates one. `judge` is a generator: `yield* observe(...)` sends a request.
+
 const SHOW_GRANTS: SqlRequest = {
   kind: 'sql',
   key: 'doctor/mysql/grants',
@@ -19,7 +22,7 @@ const SHOW_GRANTS: SqlRequest = {
   params: [],
 };
 
-/** The result type of the checks in this file, with which `doctor` tests the permissions of the MySQL and Redis accounts. */
+/** The result type of the checks in this file. They define no result code of their own. */
 export interface DoctorKind {
   readonly code: never;
   readonly data: {
@@ -34,39 +37,42 @@ export const linesToCopy = ({ data: { copy } }: TestResult): readonly string[] =
 
 const WRITE_PRIVILEGES = /\b(ALL PRIVILEGES|INSERT|UPDATE|DELETE|DROP|ALTER|CREATE|TRUNCATE|SUPER|FILE|GRANT OPTION)\b/i;
 
+/** `needs` lists the side effects that a check requires. `[[]]` means none, so these checks only read. */
 const CHECK_DEFAULTS = { severity: 'error', version: 1, needs: () => [[]] } as const;
 
 /** Keeps the first result for each reason. */
 const distinct = (results: readonly ProbeResult[]): readonly ProbeResult[] =>
   results.filter((result, index) => results.findIndex(({ reason }) => reason === result.reason) === index);
 
+/** Returns true if MySQL or Redis denied access. */
 const isDenied = ({ data }: ProbeResult): boolean => data.class === 'store-denied';
 
 interface PermissionTest {
   readonly requests: readonly ProbeRequest[];
   /** The reason to report if all requests succeed. */
-  readonly passed: string;
+  readonly passReason: string;
   /** Failures that were found without these requests. */
   readonly otherFailures?: readonly ProbeResult[];
   /** Returns the commands that grant the permissions. It is called only if one is missing. */
-  readonly copy: () => readonly string[];
+  readonly grantCommands: () => readonly string[];
 }
 
 /** Sends the requests, and passes if all of them succeed. */
-function* testPermissions({ requests, passed, otherFailures = [], copy }: PermissionTest): Judging<TestResult<DoctorKind>> {
+function* testPermissions({ requests, passReason, otherFailures = [], grantCommands }: PermissionTest): Judging<TestResult<DoctorKind>> {
   const observations = yield* observeAll(requests);
   const evidence = requests.map(({ key }) => key);
-  const failed = distinct([
-    ...observations.flatMap(({ question: request, outcome }) => withoutResponse(request, outcome) ?? []),
-    ...otherFailures,
-  ]);
+  // `withoutResponse` returns a result only for a request that got no response.
+  const requestFailures = observations
+    .map(({ question: request, outcome }) => withoutResponse(request, outcome))
+    .filter((failure) => failure !== undefined);
+  const failed = distinct([...requestFailures, ...otherFailures]);
   const [first] = failed;
-  if (first === undefined) return pass(passed, evidence);
+  if (first === undefined) return pass(passReason, evidence);
   // Every rejected statement is reported, but an unreachable server is reported only once.
   const isRejected = (result: ProbeResult): boolean => isDenied(result) || result.code === 'query-failed';
   const reported = isRejected(first) ? failed.filter(isRejected) : [first];
-  const lines = failed.some(isDenied) ? { copy: copy() } : {};
-  return fail(first.code, reported.map(({ reason }) => reason).join('; '), evidence, { ...first.data, ...lines });
+  const suggestion = failed.some(isDenied) ? { copy: grantCommands() } : {};
+  return fail(first.code, reported.map(({ reason }) => reason).join('; '), evidence, { ...first.data, ...suggestion });
 }
 
 const readGrantLines = (ctx: CheckContext): readonly string[] => {
@@ -110,6 +116,9 @@ export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   },
 });
 
+/** An upper bound for the statements of `mysql-reads` that do not depend on the number of identities or routes. */
+const MAX_FIXED_READS = 30;
+
 /** The account in `mysql.url` may read what the checks of this cluster read. */
 export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
@@ -118,20 +127,25 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   layer: 'database',
   notApplicable: unlessDeclared('url'),
   cells: () => [{ check: 'mysql-reads' }],
-  worstCase: (_testCase, ctx) => ({ requests: 30 + ctx.cluster.identities.length + 2 * ctx.cluster.routes.length, completions: 0 }),
+  worstCase: (_testCase, { cluster }) => ({
+    requests: MAX_FIXED_READS + cluster.identities.length + 2 * cluster.routes.length,
+    completions: 0,
+  }),
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
-    const otherFailures = ((yield* missingColumns(ctx, undefined))?.hidden ?? []).map(({ verdict }) => verdict);
+    // `hidden` lists the tables that the account may not read. `missingColumns` takes no argument of its own.
+    const columns = yield* missingColumns(ctx, undefined);
+    const otherFailures = (columns?.hidden ?? []).map(({ verdict: result }) => result);
     return yield* testPermissions({
       requests,
-      passed: `${requests.length} statements succeeded`,
+      passReason: `${requests.length} statements succeeded`,
       otherFailures,
-      copy: () => readGrantLines(ctx),
+      grantCommands: () => readGrantLines(ctx),
     });
   },
 });
 
-/** The account in `mysql.writeUrl` may write and delete a canary row. Its statements are tried for a user that does not exist. */
+/** The account in `mysql.writeUrl` may write and delete a canary (test) row. The statements are tried for a user that does not exist. */
 export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-canary',
@@ -144,8 +158,8 @@ export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
     const requests = canaryStatements(ctx);
     return testPermissions({
       requests,
-      passed: `${requests.length} statements succeeded; no row was written`,
-      copy: () => writeGrantLines(ctx),
+      passReason: `${requests.length} statements succeeded; no row was written`,
+      grantCommands: () => writeGrantLines(ctx),
     });
   },
 });
@@ -159,7 +173,7 @@ export const mysqlNodesAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: unlessDeclared('nodesAccount'),
   cells: () => [{ check: 'mysql-nodes-account' }],
   worstCase: () => ({ requests: 1, completions: 0 }),
-  judge: (_testCase, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passed: 'it can', copy: () => [] }),
+  judge: (_testCase, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passReason: 'it can', grantCommands: () => [] }),
 });
 
 /** Every command that checks send to Redis succeeds. */
@@ -171,7 +185,7 @@ export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: ({ cluster: { redis } }) => (redis === undefined ? noneDeclared('redis') : undefined),
   cells: () => [{ check: 'redis-commands' }],
   worstCase: () => ({ requests: redisCommands.length, completions: 0 }),
-  judge: (_testCase, ctx) => testPermissions({ requests: redisCommands, passed: 'all succeeded', copy: () => aclLines(ctx) }),
+  judge: (_testCase, ctx) => testPermissions({ requests: redisCommands, passReason: 'all succeeded', grantCommands: () => aclLines(ctx) }),
 });
 
 /** The MySQL and Redis checks of `doctor`, in the order of its output. */

@@ -1,22 +1,30 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Complaint } from './complaint.js';
 
+// Turns the results of the `identities` check, which tries each token on each node, into output lines (`Complaint`) of `doctor`.
+// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`).
+
+/** Lists the distinct nodes of these test cases, separated by commas. */
 const nodesOf = (cases: readonly JudgedCase[]): string => [...new Set(cases.map(({ cell }) => cell.node ?? ''))].join(', ');
 
 /** Lists each distinct reason once, after the nodes that it applies to: `aisbf-2: alice is refused: unknown-token`. */
 function describeReasons(cases: readonly JudgedCase[]): string {
   const distinctReasons = [...new Set(cases.map(({ verdict }) => verdict.reason))];
-  return distinctReasons.map((reason) => `${nodesOf(cases.filter(({ verdict }) => verdict.reason === reason))}: ${reason}`).join('; ');
+  const casesWith = (reason: string) => cases.filter(({ verdict }) => verdict.reason === reason);
+  return distinctReasons.map((reason) => `${nodesOf(casesWith(reason))}: ${reason}`).join('; ');
 }
 
 /** Returns the line of `doctor` for one token. Every tested node must accept it, or requests through the balancer fail intermittently. */
 export function tokenComplaint(identity: string, cases: readonly JudgedCase[]): Complaint {
-  const tokenCases = cases.filter(({ cell }) => cell.identity === identity && cell.check === 'identities' && cell.node !== undefined);
+  const identityCases = cases.filter(({ cell }) => cell.check === 'identities' && cell.identity === identity);
+  const tokenCases = identityCases.filter(({ cell }) => cell.node !== undefined);
   const title = `token of ${identity}`;
   const evaluated = tokenCases.filter(({ verdict }) => verdict.status !== 'not-evaluated');
   if (evaluated.length === 0) return { title, state: 'note', detail: tokenCases[0]?.verdict.reason ?? 'not tested: every node is drained' };
   const notAccepted = evaluated.filter(({ verdict }) => verdict.status !== 'pass');
-  const accepted = `accepted by ${evaluated.length - notAccepted.length} of ${tokenCases.length} ${tokenCases.length === 1 ? 'node' : 'nodes'}`;
+  const acceptedCount = evaluated.length - notAccepted.length;
+  const noun = tokenCases.length === 1 ? 'node' : 'nodes';
+  const accepted = `accepted by ${acceptedCount} of ${tokenCases.length} ${noun}`;
   if (notAccepted.length > 0) return { title, state: 'problem', detail: `${accepted}; ${describeReasons(notAccepted)}` };
   return { title, state: evaluated.length < tokenCases.length ? 'note' : 'ok', detail: accepted };
 }
@@ -27,6 +35,7 @@ export function authenticationComplaints(cases: readonly JudgedCase[]): readonly
   const wronglyAccepted = invalidTokenCases.filter(({ verdict }) => verdict.status === 'fail' && verdict.code === 'let-in');
   const title = 'authentication';
   if (wronglyAccepted.length > 0) return [{ title, state: 'problem', detail: `no valid token is needed on ${nodesOf(wronglyAccepted)}` }];
-  if (invalidTokenCases.length === 0 || invalidTokenCases.some(({ verdict }) => verdict.status !== 'pass')) return [];
+  const allRejected = invalidTokenCases.length > 0 && invalidTokenCases.every(({ verdict }) => verdict.status === 'pass');
+  if (!allRejected) return [];
   return [{ title, state: 'ok', detail: 'every node rejects requests without a token and with an unknown token' }];
 }

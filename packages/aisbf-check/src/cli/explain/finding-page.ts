@@ -5,6 +5,9 @@ import type { Symptom } from '../../model/finding.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
+// A finding is a root cause that the diagnosis can report. Its definition may have variants, which override some of its fields.
+
+/** The words that a page shows for placeholders. A suspect is what a finding blames, and a rival is another possible explanation. */
 const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
 
 /** Replaces a placeholder such as `{suspect}` with `NAME`, as in a help text, because a page has no run to take the value from. */
@@ -12,15 +15,19 @@ const withoutPlaceholders = (text: string): string =>
   text.replace(/(?<![$%])\{(\w+)\}/g, (_placeholder, name: string) => PLACEHOLDER_NAMES[name] ?? name.toUpperCase());
 
 /** Returns the distinct values of a field across the variants of a finding, with the default value first. */
-const valuesOf = <Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] => [
-  ...new Set([entry[field], ...Object.values<Partial<Wording>>(entry.variants ?? {}).flatMap((variant) => variant[field] ?? [])]),
-];
+function valuesOf<Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] {
+  const variants = Object.values<Partial<Wording>>(entry.variants ?? {});
+  const overrides = variants.flatMap((variant) => variant[field] ?? []);
+  return [...new Set([entry[field], ...overrides])];
+}
 
 const symptomWords = (symptom: Symptom | null): string => (symptom === null ? NO_SYMPTOM : SYMPTOM_WORDS[symptom]);
 
 /** Renders the symptom, layer, fix, severity and first checks from the definition of a finding. */
 function renderFacts(entry: CatalogueEntry): string {
-  const checks = [...new Set(valuesOf(entry, 'firstCheck').map((text) => withoutPlaceholders(formsOf(text)[0] ?? '')))];
+  // A text may have a singular and a plural form. The page shows the first form.
+  const firstForms = valuesOf(entry, 'firstCheck').map((text) => formsOf(text)[0] ?? '');
+  const checks = [...new Set(firstForms.map(withoutPlaceholders))];
   const facts = [
     `Symptom: ${symptomWords(entry.symptom)}`,
     `layer: ${valuesOf(entry, 'layer').join(' or ') || 'none'}`,

@@ -1,11 +1,13 @@
 import { marked, type Tokens } from 'marked';
 import { runnable } from '../../model/runnable.js';
 
+/** Matches a link to another page, `[words](folder/ID.md#anchor)`, and captures the words and the id. */
 const PAGE_LINK = /\[([^\]]+)\]\((?:[\w./-]*\/)?([\w-]+)\.md(?:#[\w-]*)?\)/g;
 
-/** Pages for contributors are not in the package, so no command prints them. */
+/** Matches a link to a page for contributors. Those pages are not in the package, so no command prints them. */
 const INTERNAL_LINK = /\[([^\]]+)\]\([\w./-]*?(internals\/[\w./-]+)(?:#[\w-]*)?\)/g;
 
+/** Matches a link within the same page. */
 const ANCHOR_LINK = /\[([^\]]+)\]\(#[\w-]*\)/g;
 
 /** Replaces each link to another page with the command that prints that page. */
@@ -18,26 +20,34 @@ const linksToCommands = (text: string): string =>
       return words.replaceAll('`', '') === id ? `\`${id}\`` : `${words} (\`aisbf-check explain ${id}\`)`;
     });
 
-/** Turns a table row into a list item. Up to 3 columns share a line (`- first: second (third: ...)`), more get a line each. */
+/** Turns a table row into a list item. Up to 3 columns share a line (`- first: second (HEADER: third)`). More columns get a line each. */
 function rowAsItem(header: readonly Tokens.TableCell[], row: readonly Tokens.TableCell[]): string {
   const [first, second, ...others] = row.map(({ text }) => text);
+  // Prefixes each non-empty text with the header of its column. `firstColumn` is the column index of `texts[0]`.
   const withColumnNames = (texts: readonly (string | undefined)[], firstColumn: number): readonly string[] =>
     texts.flatMap((text = '', index) => (text === '' ? [] : [`${header[index + firstColumn]?.text}: ${text}`]));
-  if (others.length > 1) return [`- ${first}`, ...withColumnNames([second, ...others], 1).map((line) => `  - ${line}`)].join('\n');
+  if (others.length > 1) {
+    const subItems = withColumnNames([second, ...others], 1).map((line) => `  - ${line}`);
+    return [`- ${first}`, ...subItems].join('\n');
+  }
   const thirdColumn = withColumnNames(others, 2).map((text) => ` (${text})`);
   return `- ${first}: ${second}${thirdColumn.join('')}`;
 }
 
+const BORDER_WIDTH = 1;
+const PADDING_WIDTH = 2;
+
 /** Returns the printed width of a table: the widest cell of each column, plus padding and borders. */
 function widthOf({ header, rows }: Tokens.Table): number {
   const columnWidths = header.map((_cell, column) => Math.max(...[header, ...rows].map((row) => (row[column]?.text ?? '').length)));
-  return columnWidths.reduce((sum, width) => sum + width + 3, 1);
+  return columnWidths.reduce((sum, width) => sum + width + PADDING_WIDTH + BORDER_WIDTH, BORDER_WIDTH);
 }
 
 const isTable = (token: { readonly type: string }): token is Tokens.Table => token.type === 'table';
 
 /** Adapts Markdown to a terminal: links become commands, and tables that are too wide become lists. */
 export function forTerminal(text: string, width: number): string {
+  // `runnable` adds `npx` to the commands if the user needs it.
   return marked
     .lexer(runnable(linksToCommands(text)))
     .map((token) => {

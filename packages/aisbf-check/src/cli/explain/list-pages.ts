@@ -1,14 +1,18 @@
 import { NO_SYMPTOM, type Page } from './page.js';
 import { symptomRows } from './symptom-pages.js';
 
+const LABEL_COLUMN_WIDTH = 14;
+
 /** Renders a label and a comma-separated list of ids, wrapped with a hanging indent. */
 function renderRow(label: string, ids: readonly string[], width: number): string {
-  const indent = ' '.repeat(14);
+  const indent = ' '.repeat(LABEL_COLUMN_WIDTH);
   const lines: string[] = [];
   let line = `  ${label}`.padEnd(indent.length);
   for (const [index, id] of ids.entries()) {
     const word = index < ids.length - 1 ? `${id}, ` : id;
-    if (line.length + word.trimEnd().length > width && line.trim() !== '' && line.length > indent.length) {
+    const wouldOverflow = line.length + word.trimEnd().length > width;
+    const hasContent = line.trim() !== '' && line.length > indent.length;
+    if (wouldOverflow && hasContent) {
       lines.push(line.trimEnd());
       line = indent;
     }
@@ -17,6 +21,7 @@ function renderRow(label: string, ids: readonly string[], width: number): string
   return [...lines, line].join('\n');
 }
 
+/** Renders one row for each layer of the cluster (such as database or cache), with the ids of its pages. */
 function rowsByLayer(pages: readonly Page[], width: number): readonly string[] {
   const layers = [...new Set(pages.map(({ layer = 'none' }) => layer))];
   return layers.map((layer) => {
@@ -36,7 +41,8 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
     const more = Math.max(0, faults.length - MAX_LISTED_FAULTS);
     const listedFaults = more === 0 ? faults : [...faults.slice(0, MAX_LISTED_FAULTS), `and ${more} more`];
     const findings = pagesOfSymptom.filter(({ kind }) => kind === 'finding');
-    return [...rowsByLayer(findings, width), ...(faults.length === 0 ? [] : [renderRow('reproduce', listedFaults, width)])];
+    const faultRows = faults.length === 0 ? [] : [renderRow('reproduce', listedFaults, width)];
+    return [...rowsByLayer(findings, width), ...faultRows];
   };
   const symptoms = symptomRows.map(({ symptom, firstCheck }) =>
     [bold(symptom), `  first check ${firstCheck}`, ...rowsOfSymptom(symptom)].join('\n'),

@@ -1,4 +1,4 @@
-// The package has no types. Those on DefinitelyTyped describe an older version, which returned a renderer instead of an extension.
+// Declares the types of `marked-terminal`, which ships none. The types on DefinitelyTyped describe an older, incompatible version.
 declare module 'marked-terminal' {
   import type { MarkedExtension } from 'marked';
 

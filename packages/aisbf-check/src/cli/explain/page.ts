@@ -7,12 +7,13 @@ export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see
 /** A documentation page that `aisbf-check explain` can print. */
 export interface Page {
   readonly id: string;
-  /** A `guide` is a whole file in `docs`. It is found only by its id, because it would match almost any search. */
+  /** A `guide` is a whole file in `docs`. Guides are found only by id, because their long texts would match almost any search. */
   readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide';
   /** The summary is one sentence. */
   readonly summary: string;
   /** The symptom as the playbook words it, or `NO_SYMPTOM`. Checks and FAQ entries have none. */
   readonly symptom?: string;
+  /** The layer of the cluster that the page is about, such as `database` or `cache`. */
   readonly layer?: string;
   /** The content, as Markdown. */
   readonly text: string;
@@ -22,5 +23,8 @@ export interface Page {
 export function firstSentence(text: string): string {
   const body = text.split(/^## .*$/m)[1] ?? text;
   const paragraph = body.trim().split('\n\n')[0] ?? '';
-  return (/^.*?[.:](?= |$)/.exec(paragraph.replace(/\s+/g, ' '))?.[0] ?? paragraph).replace(/[*`]/g, '').replace(/:$/, '.');
+  const oneLine = paragraph.replace(/\s+/g, ' ');
+  // A colon ends the sentence too, and is replaced with a full stop.
+  const sentence = /^.*?[.:](?= |$)/.exec(oneLine)?.[0] ?? paragraph;
+  return sentence.replace(/[*`]/g, '').replace(/:$/, '.');
 }

@@ -32,11 +32,13 @@ function readMarkdownFiles(folder: string): readonly { readonly id: string; read
     .map((name) => ({ id: name.slice(0, -'.md'.length), text: readFileSync(join(folder, name), 'utf8') }));
 }
 
-/** The summary of a check is the title in its heading, `# ID: title`, which says what a pass means. */
+/** Builds the page of a check. Its heading has the form `# ID: title`, and the title becomes the summary. */
 function checkPage({ id, text }: { readonly id: string; readonly text: string }): Page {
-  return { id, kind: 'check', summary: `${/^# [^:\n]+: (.*)$/m.exec(text)?.[1] ?? id}.`, text };
+  const title = /^# [^:\n]+: (.*)$/m.exec(text)?.[1] ?? id;
+  return { id, kind: 'check', summary: `${title}.`, text };
 }
 
+/** Builds the page of a guide, which is a whole file in `docs`. Its heading becomes the summary. */
 const guidePage = ({ id, text }: { readonly id: string; readonly text: string }): Page => ({
   id,
   kind: 'guide',
@@ -61,8 +63,9 @@ export const pageIds = (docs?: string): readonly string[] => allPages(docs).map(
 
 /** Finds pages by id. A test case id (`check/...`) or a fault with a target (`fault:target`) matches by its first part. */
 export function pagesWithId(id: string, pages: readonly Page[]): readonly Page[] {
-  const first = id.split(/[/:]/)[0] ?? id;
-  const wanted = [id, first, currentFindingId(first)];
+  const baseId = id.split(/[/:]/)[0] ?? id;
+  // The former id of a renamed finding still leads to its page.
+  const wanted = [id, baseId, currentFindingId(baseId)];
   return pages.filter((page) => wanted.includes(page.id));
 }
 

@@ -34,10 +34,17 @@ export interface ExplainOptions {
 /** The result of a query: pages to print in full, or search results to list. */
 export type QueryResult = { readonly pages: readonly Page[] } | { readonly nearest: readonly Page[] };
 
+/** An id counts as a typo of another if at most a third of the characters differ. One edit is always tolerated. */
+const maxTypoEdits = (id: string, query: string): number => Math.max(1, Math.floor(Math.max(id.length, query.length) / 3));
+
+/** Matches a query with hyphens and no spaces. */
+const LOOKS_LIKE_ID = /^[\w:/]+(-[\w:/]+)+$/;
+
+/** Builds the error for an unknown page. It suggests similar ids first, then the search hits. */
 const unknownPageError = (query: string, pages: readonly Page[], hits: readonly Page[]): UsageError => {
   const similarIds = pages
     .map(({ id }) => ({ id, edits: distance(query, id) }))
-    .filter(({ id, edits }) => edits <= Math.max(1, Math.floor(Math.max(id.length, query.length) / 3)))
+    .filter(({ id, edits }) => edits <= maxTypoEdits(id, query))
     .sort((a, b) => a.edits - b.edits)
     .map(({ id }) => id);
   const nearest = [...new Set([...similarIds, ...hits.map(({ id }) => id)])];
@@ -64,10 +71,12 @@ export async function resolveQuery(query: string, pages: readonly Page[]): Promi
   if (symptom !== undefined) return { pages: [symptom] };
   const minScore = (hits[0]?.score ?? 0) * MIN_SCORE_RATIO;
   const found = hits.filter(({ score }) => score >= minScore).map(({ page }) => page);
-  // A query with hyphens and no spaces is a mistyped id, so it is an error and not a search.
-  if (found.length === 0 || /^[\w:/]+(-[\w:/]+)+$/.test(query)) throw unknownPageError(query, pages, found);
+  // A mistyped id is an error and not a search.
+  if (found.length === 0 || LOOKS_LIKE_ID.test(query)) throw unknownPageError(query, pages, found);
   return { nearest: found.slice(0, MAX_SUGGESTIONS) };
 }
+
+const DEFAULT_WIDTH = 80;
 
 /** Runs `explain [QUERY]`: prints a page, search results, or the index of all pages if the query is empty. */
 export async function runExplain(query: string, { raw = false }: ExplainOptions, io: Io): Promise<void> {
@@ -78,7 +87,7 @@ export async function runExplain(query: string, { raw = false }: ExplainOptions,
   }
   const { color, width: columns } = reportStyle(io);
   // A terminal of unknown width reports 0 columns.
-  const width = columns || 80;
+  const width = columns || DEFAULT_WIDTH;
   const pages = allPages();
   if (query === '') {
     const { allChecks } = await import('../../checks/registry.js');

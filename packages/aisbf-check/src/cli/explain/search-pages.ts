@@ -3,15 +3,24 @@ import type { Page } from './page.js';
 
 const STOP_WORDS = new Set('a an and are as at be by for from has have in is it its of on or that the to was were with'.split(' '));
 
+/** Shorter words are matched literally: they keep a final `s`, and do not match as a prefix. */
+const MIN_STEM_LENGTH = 4;
+/** In words of at least this length, a share of `MAX_TYPO_RATIO` of the letters may be misspelt. */
+const MIN_FUZZY_LENGTH = 5;
+const MAX_TYPO_RATIO = 0.2;
+
 /** Normalises a search term: `keys` and `key's` become `key`. Returns null for a stop word. */
 function normaliseTerm(word: string): string | null {
   const plain = word.toLowerCase().replace(/['’]s$/, '');
   if (STOP_WORDS.has(plain)) return null;
-  return plain.length > 3 ? plain.replace(/(?<!s)s$/, '') : plain;
+  return plain.length >= MIN_STEM_LENGTH ? plain.replace(/(?<!s)s$/, '') : plain;
 }
 
 /** A user who describes a problem wants its cause, so symptoms and findings rank above checks and faults. */
 const BOOST: Readonly<Partial<Record<Page['kind'], number>>> = { symptom: 3, finding: 4 };
+
+/** Returns the factor by which the score of a page is multiplied. */
+const boostOf = (page: Page | undefined): number => (page && BOOST[page.kind]) ?? 1;
 
 export interface Hit {
   readonly page: Page;
@@ -33,18 +42,23 @@ export function searchPages(query: string, pages: readonly Page[]): readonly Hit
   );
   const found = index.search(query, {
     boost: { name: 3, symptom: 6, summary: 2 },
-    boostDocument: (position) => BOOST[pages[Number(position)]?.kind ?? 'check'] ?? 1,
-    fuzzy: (word) => (word.length > 4 ? 0.2 : false),
-    prefix: (word) => word.length > 3,
+    boostDocument: (position) => boostOf(pages[Number(position)]),
+    fuzzy: (word) => (word.length >= MIN_FUZZY_LENGTH ? MAX_TYPO_RATIO : false),
+    prefix: (word) => word.length >= MIN_STEM_LENGTH,
     weights: { fuzzy: 0.3, prefix: 0.5 },
   });
-  return found.flatMap(({ id, score }) => {
-    const page = pages[Number(id)];
+  return found.flatMap(({ id: position, score }) => {
+    const page = pages[Number(position)];
     return page === undefined ? [] : [{ page, score }];
   });
 }
 
-const wordsOf = (text: string): readonly string[] => text.split(/[^\p{L}\p{N}]+/u).flatMap((word) => normaliseTerm(word) ?? []);
+/** Splits a text into normalised words, without stop words. */
+const wordsOf = (text: string): readonly string[] =>
+  text
+    .split(/[^\p{L}\p{N}]+/u)
+    .map(normaliseTerm)
+    .filter((word) => word !== null);
 
 /** Returns the best hit if it is a symptom page and the query contains more than half of the symptom's words. */
 export function matchingSymptom(query: string, hits: readonly Hit[]): Page | undefined {
@@ -52,5 +66,6 @@ export function matchingSymptom(query: string, hits: readonly Hit[]): Page | und
   if (best?.kind !== 'symptom') return undefined;
   const queryWords = new Set(wordsOf(query));
   const symptomWords = wordsOf(best.symptom ?? '');
-  return symptomWords.filter((word) => queryWords.has(word)).length * 2 > symptomWords.length ? best : undefined;
+  const sharedWords = symptomWords.filter((word) => queryWords.has(word));
+  return sharedWords.length > symptomWords.length / 2 ? best : undefined;
 }

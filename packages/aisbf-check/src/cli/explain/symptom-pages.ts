@@ -2,6 +2,7 @@ import type { Symptom } from '../../model/finding.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { LAB_NEEDED, type Page } from './page.js';
 
+/** A row of the symptom table in AISBF's troubleshooting playbook. */
 interface Row {
   readonly symptom: string;
   readonly layer: string;
@@ -28,12 +29,21 @@ const PLAYBOOK: Readonly<Record<Symptom, Omit<Row, 'symptom'>>> = {
   },
 };
 
-/** The rows of the playbook's symptom table, in its order. */
-export const symptomRows: readonly (Row & { readonly id: Symptom })[] = (
-  ['every-other-request-fails', 'change-not-visible', 'stale-or-cross-environment-cache', 'token-works-here-not-there'] as const
-).map((id) => ({ id, symptom: SYMPTOM_WORDS[id], ...PLAYBOOK[id] }));
+const PLAYBOOK_ORDER = [
+  'every-other-request-fails',
+  'change-not-visible',
+  'stale-or-cross-environment-cache',
+  'token-works-here-not-there',
+] as const;
 
-/** The main findings for each symptom, with the most frequent cause first. */
+/** The rows of the playbook's symptom table, in its order. */
+export const symptomRows: readonly (Row & { readonly id: Symptom })[] = PLAYBOOK_ORDER.map((id) => ({
+  id,
+  symptom: SYMPTOM_WORDS[id],
+  ...PLAYBOOK[id],
+}));
+
+/** The ids of the main findings (root causes that the diagnosis reports) for each symptom, the most frequent first. */
 const MAIN_FINDINGS: Readonly<Record<Symptom, readonly string[]>> = {
   'every-other-request-fails': [
     'node-unreachable',
@@ -67,7 +77,7 @@ const MAIN_FINDINGS: Readonly<Record<Symptom, readonly string[]>> = {
 /** At most this many faults are listed. The fault catalogue begins with the simplest ones. */
 const MAX_FAULTS = 5;
 
-/** Returns ` 15 more: ...`, or an empty string if nothing was omitted. */
+/** Returns a sentence that says how many items were omitted and where to find them, or an empty string if none were. */
 const omittedNote = (count: number, where: string): string => (count <= 0 ? '' : ` ${count} more: ${where}.`);
 
 const bullets = (pages: readonly Page[]): string => pages.map(({ id, layer, summary }) => `- \`${id}\` (${layer}): ${summary}`).join('\n');
@@ -78,8 +88,12 @@ export function symptomPages(pages: readonly Page[]): readonly Page[] {
     const pagesOfSymptom = pages.filter((page) => page.symptom === symptom);
     const faults = pagesOfSymptom.filter(({ kind }) => kind === 'fault');
     const findings = pagesOfSymptom.filter(({ kind }) => kind === 'finding');
-    const mainFindings = MAIN_FINDINGS[id].flatMap((findingId) => findings.find((page) => page.id === findingId) ?? []);
+    const mainFindings = MAIN_FINDINGS[id]
+      .map((findingId) => findings.find((page) => page.id === findingId))
+      .filter((page) => page !== undefined);
     const listedFaults = faults.slice(0, MAX_FAULTS).map(({ id: fault }) => `\`${fault}\``);
+    const moreFindings = omittedNote(findings.length - mainFindings.length, '`aisbf-check explain` lists them below this symptom');
+    const moreFaults = omittedNote(faults.length - listedFaults.length, '`aisbf-check explain faults` lists all by symptom');
     const text = [
       `# ${symptom}`,
       `Likely layer: ${layer}. First check: ${firstCheck}.`,
@@ -87,11 +101,11 @@ export function symptomPages(pages: readonly Page[]): readonly Page[] {
       '    aisbf-check diagnose',
       '## Findings to think of first',
       bullets(mainFindings),
-      `\`aisbf-check explain ID\` prints the page of one.${omittedNote(findings.length - mainFindings.length, '`aisbf-check explain` lists them below this symptom')}`,
+      `\`aisbf-check explain ID\` prints the page of one.${moreFindings}`,
       '## Reproduce it locally',
       `    aisbf-check lab --fault ${faults[0]?.id} -- aisbf-check diagnose`,
       LAB_NEEDED,
-      `Faults that show it: ${listedFaults.join(', ')}.${omittedNote(faults.length - listedFaults.length, '`aisbf-check explain faults` lists all by symptom')}`,
+      `Faults that show it: ${listedFaults.join(', ')}.${moreFaults}`,
     ].join('\n\n');
     return { id, kind: 'symptom', summary: `Likely layer: ${layer}. First check: ${firstCheck}.`, symptom, text };
   });

@@ -15,7 +15,10 @@ import { mapTexts } from './map-texts.js';
 import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 
-/** An anonymised run record that can be shared. */
+/**
+ * An anonymised run record that can be shared. A run record holds the requests and responses of a run, from which the test results and
+ * findings (root causes) are recomputed.
+ */
 export interface RecordExport {
   /** The content of the file: comment lines with the root cause, then the record. */
   readonly text: string;
@@ -27,23 +30,29 @@ export interface RecordExport {
   readonly isFaithful: boolean;
 }
 
-/** Returns the findings in a comparable form. Specs are dropped from the suspects, because an export renames them. */
+/** Returns each finding's id and what it blames (`culprits`). Blamed specs (user-written tests) are dropped, because an export renames them. */
 const findingsOf = ({ document }: Assessment): unknown =>
-  document.findings.map(({ id, culprits }) => ({ id, culprits: culprits.filter(({ factor }) => factor !== 'spec') }));
+  document.findings.map(({ id, culprits }) => ({ id, culprits: culprits.filter(({ factor: kind }) => kind !== 'spec') }));
 
-/** Returns the results that the recipient cannot recompute: those that filtering changed, and those of specs and custom checks. */
+/** Returns a `judged` event for each result that the recipient cannot recompute: of specs, of custom checks, or changed by the filter. */
 function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const builtInIds = new Set(allChecks.map(({ id }) => id));
-  return original.cells.flatMap(({ id, cell, verdict }, index) => {
-    const filteredResult = filtered.cells[index]?.verdict;
-    const isSame = filteredResult?.status === verdict.status && filteredResult.code === verdict.code;
-    if (builtInIds.has(cell.check) && cell.check !== SPECS_CHECK && isSame) return [];
+  const { cells: originalCases } = original;
+  const { cells: filteredCases } = filtered;
+  return originalCases.flatMap(({ id, cell: testCase, verdict: result }, index) => {
+    const filteredResult = filteredCases[index]?.verdict;
+    const isSame = filteredResult?.status === result.status && filteredResult.code === result.code;
+    const isBuiltIn = builtInIds.has(testCase.check);
+    const canBeRecomputed = isBuiltIn && testCase.check !== SPECS_CHECK && isSame;
+    if (canBeRecomputed) return [];
     // The result code of a custom check is its author's text, so it is filtered like any other.
-    const unfilteredFields = { status: verdict.status, ...(builtInIds.has(cell.check) && { code: verdict.code }) };
-    return [{ type: 'judged', cell: id, verdict: Object.assign({}, mapTexts(verdict, filter.text), unfilteredFields) }];
+    const unfilteredFields = isBuiltIn ? { status: result.status, code: result.code } : { status: result.status };
+    const storedResult = Object.assign({}, mapTexts(result, filter.text), unfilteredFields);
+    return [{ type: 'judged', cell: id, verdict: storedResult }];
   });
 }
 
+/** Renders the comment lines at the top of an export: the short report, and what was removed. `REMARK` is the comment sign. */
 function headerComments(
   { view, document }: Assessment,
   { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,
@@ -76,7 +85,7 @@ export function exportRecord(
   const originalAssessment = assess(record, checks, { now });
   const anonymous = withoutSpecTexts(record, checks, words);
   const filter = filterFor(anonymous, words);
-  // Each part of a merged record is evaluated separately, so it must hold its own stored results.
+  // A merged record consists of several runs (`parts`). Each run is evaluated separately, so each needs its own stored results.
   const runs = (anonymous.merged?.parts ?? [anonymous]).map((run) => {
     const events = filteredEvents(run, filter);
     const original = judgeRecord(run, checks, contractOf);

@@ -3,19 +3,20 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { mapTexts } from './map-texts.js';
 import type { WordFilter } from './word-filter.js';
 
-/** An export keeps the values of these cluster file keys, because they are ids or come from a fixed set. */
+/** An export (an anonymised run record) keeps the values of these cluster file keys, because they are ids or come from a fixed set. */
 const KEPT_KEYS = new Set([
   ...['id', 'name', 'environment', 'contract', 'release', 'kind', 'username', 'scope', 'role', 'upstream', 'upstreamHeader'],
   ...['model', 'identities', 'schema', 'finding', 'culprits', 'require', 'allow', 'as', 'request', 'project', 'sql', 'expect', 'counted'],
   ...['by', 'source', 'cachePrefix', 'responsePrefix'],
 ]);
 
-/** Serialises the cluster as a run record does, with names in place of secrets. It drops the local path and the settings of `--against`. */
+/** Converts the cluster to plain JSON, in which each secret appears only as its name. Two settings that an export must not hold are dropped. */
 const serialise = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
 
-/** Returns the values that an export keeps from the cluster file, which are mostly ids. */
+/** Returns the strings under `KEPT_KEYS`, which are mostly ids. */
 export function keptClusterValues(cluster: Cluster): readonly string[] {
   const ids: string[] = [];
+  // `mapTexts` is used only to visit every string.
   mapTexts(serialise(cluster), (text, key) => {
     if (KEPT_KEYS.has(key)) ids.push(text);
     return text;

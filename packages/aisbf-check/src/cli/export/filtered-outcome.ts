@@ -3,8 +3,11 @@ import type { Certificate, Outcome, Response, StoreWatch } from '../../model/obs
 import { filteredBody } from './filtered-body.js';
 import type { WordFilter } from './word-filter.js';
 
+// Anonymises the outcome of a probe (one request to the cluster), so that a run record can be shared. `filter.text` replaces the words
+// that are not on an allowlist, and `filter.whole` replaces an entire text.
 // Every kept field is listed by name, so a new response field stays out of exports until it is added here.
 
+/** A function that returns an anonymised copy of a value. */
 type Filtered<T> = (value: T, filter: WordFilter) => T;
 
 /** Filters keys and string values. Numbers are kept, because counts and times are the evidence. */
@@ -16,11 +19,12 @@ function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter):
 const filterStrings = (map: Readonly<Record<string, string>>, filter: WordFilter): Record<string, string> => filterEntries(map, filter);
 
 /** Filters the names of counters, and drops every value that is not a number. */
-const filterCounts: Filtered<Readonly<Record<string, number>>> = (counts, filter) =>
-  Object.fromEntries(
-    Object.entries(counts).flatMap(([name, count]) => (Number.isFinite(count) ? [[filter.text(name), count] as const] : [])),
-  );
+const filterCounts: Filtered<Readonly<Record<string, number>>> = (counts, filter) => {
+  const numericEntries = Object.entries(counts).filter(([, count]) => Number.isFinite(count));
+  return Object.fromEntries(numericEntries.map(([name, count]) => [filter.text(name), count]));
+};
 
+/** Anonymises the measurements from watching Redis for a while. The `words` fields hold error messages. */
 const filterStoreWatch: Filtered<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
   ...pick(measurements, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
   lost: { times: lost.times, words: lost.words.map(filter.text) },
@@ -44,6 +48,7 @@ const filterResponse: Filtered<Response> = (answer, filter) => {
     case 'http':
       return {
         ...pick(answer, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs']),
+        // `whole` describes the original body, if `body` was reduced.
         ...(answer.whole === undefined ? {} : { whole: { bytes: answer.whole.bytes, sha256: filter.whole(answer.whole.sha256) } }),
         headers: filterStrings(answer.headers, filter),
         body: filteredBody(answer.body, filter),
@@ -68,6 +73,7 @@ const filterResponse: Filtered<Response> = (answer, filter) => {
         ...(answer.wrongName === undefined ? {} : { wrongName: filter.text(answer.wrongName) }),
       };
     case 'bracket':
+      // A bracket reads some state before and after it sends the requests under test (`stimuli`).
       return {
         kind: 'bracket',
         before: answer.before.map((outcome) => filteredOutcome(outcome, filter)),
@@ -85,6 +91,7 @@ const filterResponse: Filtered<Response> = (answer, filter) => {
         problems: answer.problems.map(filter.text),
       };
     case 'convergence':
+      // A convergence probe changes the configuration (`made` is the outcome of that), and watches when each node sees the change.
       return {
         kind: 'convergence',
         changes: answer.changes.map(({ name, made, watched }) => ({ name, made: filteredOutcome(made, filter), watched })),
@@ -105,6 +112,7 @@ export const filteredOutcome: Filtered<Outcome> = (outcome, filter) => {
         ...(outcome.proxy === undefined ? {} : { proxy: { url: filter.text(outcome.proxy.url), trouble: outcome.proxy.trouble } }),
       };
     case 'withheld':
+      // The request was not sent.
       return { ...pick(outcome, ['kind', 'because']), detail: filter.text(outcome.detail) };
   }
 };

@@ -6,22 +6,31 @@ import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
 /**
- * Builds the word filter for exporting a record. It also allows the cluster's ids and the words in the requests, which this tool wrote.
+ * Builds the filter that anonymises a run record. Besides `words`, the filter allows the cluster's ids and the words in the requests,
+ * because this tool wrote the requests itself.
  *
  * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const allowedTexts = [...keptClusterValues(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
+  const requestTexts = observations.flatMap(({ question: request }) => textsIn(request));
+  const allowedTexts = [...keptClusterValues(started.cluster), ...requestTexts];
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
+/** Anonymises the last event of a run. `certain` identifies the findings at which a run stopped early. */
+const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, filter: WordFilter): unknown => ({
+  ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
+  ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
+  ...(ended.problems === undefined ? {} : { problems: ended.problems.map(filter.text) }),
+});
+
 /**
- * Returns the events of one run, with all addresses, names and texts replaced that the filter does not allow.
+ * Returns the anonymised events of one run, in the order of a record: the start, the detected AISBF release (`decided`), the plan, each
+ * request with its outcome, the repeated test cases, and the end.
  * Every kept field is listed by name, so a new field stays out of exports until it is added here.
  */
 export function filteredEvents(record: RunRecord, filter: WordFilter): readonly unknown[] {
   const { started, decided, planned, observations, repeated = [], ended } = record;
-  const withoutAddresses = (value: unknown): unknown => mapTexts(value, filter.text);
   return [
     {
       ...pick(started, ['type', 'record', 'tool', 'at', 'seed', 'checks', 'selection', 'shard', 'vantage', 'unknownChecks']),
@@ -29,23 +38,15 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
     },
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
     ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'notApplicable', 'worstCase', 'share'])]),
-    ...observations.map(({ question, outcome, ...timing }) => ({
+    ...observations.map(({ question: request, outcome, ...timing }) => ({
       type: 'observed',
       observation: {
-        question: withoutAddresses(question),
+        question: mapTexts(request, filter.text),
         outcome: filteredOutcome(outcome, filter),
         ...pick(timing, ['attempt', 'round', 'traceparent', 'at', 'atMs', 'durationMs']),
       },
     })),
     ...repeated.map((event) => pick(event, ['type', 'nth', 'cells'])),
-    ...(ended === undefined
-      ? []
-      : [
-          {
-            ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
-            ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
-            ...(ended.problems === undefined ? {} : { problems: ended.problems.map(filter.text) }),
-          },
-        ]),
+    ...(ended === undefined ? [] : [filteredEndEvent(ended, filter)]),
   ];
 }

@@ -1,5 +1,5 @@
 /** Returns a copy of a JSON value with every string mapped by a function. `key` is the name of the nearest enclosing property. */
-export function mapTexts(value: unknown, mapText: (mapText: string, key: string) => string, key = ''): unknown {
+export function mapTexts(value: unknown, mapText: (text: string, key: string) => string, key = ''): unknown {
   if (typeof value === 'string') return mapText(value, key);
   if (Array.isArray(value)) return value.map((item) => mapTexts(item, mapText, key));
   if (typeof value !== 'object' || value === null) return value;

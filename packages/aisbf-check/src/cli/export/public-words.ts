@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkPages, docsFolder } from '../../model/package-info.js';
 
-/** This file lists the vocabulary of AISBF, MySQL and Redis, taken from internal notes that are not packaged. It names no real cluster. */
+/** The named file lists the vocabulary of AISBF, MySQL and Redis. It contains no name from a real cluster. */
 const AISBF_WORDS_FILE = 'aisbf-words.txt';
 
 function readMarkdownFiles(folder: string): readonly string[] {
@@ -10,7 +10,7 @@ function readMarkdownFiles(folder: string): readonly string[] {
   return names.map((name) => readFileSync(join(folder, name), 'utf8'));
 }
 
-/** Returns the allowlist for exports: every word of the public documentation, in lower case. Such a word reveals nothing private. */
+/** Returns the words that an anonymised run record may keep: those of the public documentation, in lower case. They reveal nothing private. */
 export function publicWords(): ReadonlySet<string> {
   const docs = docsFolder();
   const texts = [

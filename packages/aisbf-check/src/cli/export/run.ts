@@ -10,6 +10,8 @@ import type { Io } from '../process/io.js';
 import { exportRecord } from './export-record.js';
 import { publicWords } from './public-words.js';
 
+const OWNER_ONLY_MODE = 0o600;
+
 /** Options of `export`. */
 export interface ExportOptions {
   readonly out?: string;
@@ -20,21 +22,27 @@ export interface ExportOptions {
 export async function runExport(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
   const record = await readNamedRecord(path, io.cwd);
   const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
+  // These are the built-in checks, and the custom checks beside the cluster file.
   const checks = await checksHere(cluster, io);
-  const { text, replaced, judged, isFaithful } = exportRecord(record, checks, {
+  const {
+    text,
+    replaced,
+    judged: storedResultCount,
+    isFaithful: hasSameFindings,
+  } = exportRecord(record, checks, {
     words: publicWords(),
     name: basename(file),
     now: io.now(),
   });
   try {
-    await writeFile(file, text, { mode: 0o600 });
+    await writeFile(file, text, { mode: OWNER_ONLY_MODE });
   } catch (cause) {
     throw new OutputError(`Failed to write the export ${file}: ${messageOf(cause)}. Please name a file that can be written (--out FILE).`, {
       cause,
     });
   }
-  const storedNote = judged === 0 ? '' : `, ${plural(judged, 'result')} stored`;
+  const storedNote = storedResultCount === 0 ? '' : `, ${plural(storedResultCount, 'result')} stored`;
   io.stderr.write(`${replaced} words and addresses replaced${storedNote}. Please look through the file before you pass it on.\n`);
-  if (!isFaithful) io.stderr.write('The export does not lead to all findings of the record: their evidence is not in it.\n');
+  if (!hasSameFindings) io.stderr.write('The export does not lead to all findings of the record: their evidence is not in it.\n');
   io.stdout.write(`${shortPath(file, io.cwd)}\n`);
 }

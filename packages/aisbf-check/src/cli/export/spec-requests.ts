@@ -2,7 +2,7 @@ import { omit, pick } from 'es-toolkit';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** In an export, this replaces text that the author of a spec wrote. */
+/** In an export (an anonymised run record), this word replaces text from a spec (a user-written test). */
 export const REMOVED = 'removed';
 
 /** Removes the query, headers, body, SQL and Redis keys from the request of a spec, and keeps its target. */
@@ -29,15 +29,16 @@ function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment
   }
 }
 
-/** The reason for withholding a request may name its spec, and the error of a store may quote the statement. */
-function anonymousOutcome({ question, outcome }: Observation): Outcome {
+/** Removes two texts from an outcome: why a request was not sent (`withheld`), which may name the spec, and errors that may quote SQL or keys. */
+function anonymousOutcome({ question: request, outcome }: Observation): Outcome {
   if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
-  return outcome.kind === 'unanswered' && question.kind !== 'http' ? { ...outcome, message: REMOVED } : outcome;
+  const isMysqlOrRedisError = outcome.kind === 'unanswered' && request.kind !== 'http';
+  return isMysqlOrRedisError ? { ...outcome, message: REMOVED } : outcome;
 }
 
 /**
- * Anonymises one request of a spec (a user-written test) and its outcome for an export.
- * @param key replaces the key of the request, which contains its path
+ * Anonymises one request of a spec (stored as `question`) and its outcome.
+ * @param key the new id of the request; the original id contains the request's path
  * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
  */
 export const anonymousObservation = (observation: Observation, key: string, isPublic: (segment: string) => boolean): Observation => ({

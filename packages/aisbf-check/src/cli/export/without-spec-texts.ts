@@ -12,7 +12,10 @@ import { keptClusterValues } from './filtered-cluster.js';
 import { anonymousObservation, REMOVED } from './spec-requests.js';
 import { namesIn, wordFilter } from './word-filter.js';
 
-/** Gives each text a number: `spec-1`, `spec-2`. Equal texts stay equal, which the diagnosis depends on. */
+// Removes the texts of specs (user-written tests) from a run record, so that the record can be shared.
+// In a record, a test case is called `cell`, its result `verdict`, and a request `question`.
+
+/** Returns a function that replaces each text with a numbered alias, such as `spec-1`. Equal texts stay equal, which the diagnosis needs. */
 function numbering(noun: string): (text: string) => string {
   const names = new Map<string, string>();
   return (text) => {
@@ -22,12 +25,14 @@ function numbering(noun: string): (text: string) => string {
   };
 }
 
-/** The parts of a merged record share these, so that one spec has one number in all of them. */
+/** Creates the aliases of one export. All runs of a merged record share them, so that a spec has the same number in each run. */
 const newAliases = () => ({ spec: numbering('spec'), file: numbering('file'), request: numbering('request'), value: numbering('value') });
 type Aliases = ReturnType<typeof newAliases>;
 
+/** Keeps the position in a spec file, and drops the source text. */
 const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ line, column, text: '' });
 
+/** Keeps how a step is run, and the model of a chat. Any other action becomes a dummy request. */
 const anonymousStep = ({ action, at, ...step }: SpecStep): SpecStep => ({
   ...pick(step, ['effect', 'as', 'on', 'withinMs', 'timeoutMs']),
   action: action.kind === 'chat' ? { kind: 'chat', model: action.model, fields: {} } : { kind: 'request', method: 'GET', path: '/' },
@@ -47,6 +52,7 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
   ...(spec.skip === undefined ? {} : { skip: REMOVED }),
 });
 
+/** Anonymises the result of a spec. `keyOf` maps the id of a request to its alias. */
 function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string) => string): TestResult {
   const { file, expected, received } = result.data;
   const comparedValues =
@@ -65,39 +71,47 @@ function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string
   };
 }
 
+/** Anonymises the specs of one run: their definitions, requests and results, and their names wherever these appear. */
 function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlySet<string>, alias: Aliases): RunRecord {
   const { started, planned, observations, repeated, judged = [], ended } = run;
   const { specs } = started.cluster;
   if (specs === undefined) return run;
   const names = new Set(specs.map(({ name }) => name));
-  const withoutName = (id: string): string => (names.has(id) ? alias.spec(id) : id);
+  const aliasIfSpecName = (id: string): string => (names.has(id) ? alias.spec(id) : id);
   const cluster = {
     ...omit(started.cluster, ['shortForms']),
     specs: specs.map((spec) => anonymousSpec(spec, alias)),
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,
-      // The waiver of a spec that was since renamed or removed still has its name.
+      // A waiver tolerates a finding for the listed `culprits`. It may name a spec that no longer exists, and that name is replaced too.
       culprits: waiver.culprits.map((culprit) =>
-        waiver.finding === 'spec-fails' ? alias.spec(culprit.replace(/^spec:/, '')) : withoutName(culprit),
+        waiver.finding === 'spec-fails' ? alias.spec(culprit.replace(/^spec:/, '')) : aliasIfSpecName(culprit),
       ),
     })),
   };
+
   const filter = wordFilter(words, new Set(keptClusterValues(cluster).flatMap(namesIn)));
   const isPublic = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
-  const specKeys = new Set(observations.flatMap(({ question }) => (question.step === undefined ? [] : [question.key])));
+  // Only the requests of specs have a `step`.
+  const specRequests = observations.map(({ question }) => question).filter(({ step }) => step !== undefined);
+  const specKeys = new Set(specRequests.map(({ key }) => key));
   const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);
+
+  // The `part` of a spec's test case is the name of the spec.
   const anonymousCase = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
   const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
   const specIds = new Set(specCases.map(({ id }) => id));
   const results = specCases.map(
     ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(anonymousCase(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
   );
+
+  // Longer names are replaced first, because one name may contain another.
   const longestFirst = [...names].sort((a, b) => b.length - a.length);
   const withoutNames = (text: string): string => longestFirst.reduce((replaced, name) => replaced.replaceAll(name, alias.spec(name)), text);
   const { selection } = started;
   return {
     ...run,
-    started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(withoutName)) }) },
+    started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(aliasIfSpecName)) }) },
     ...(planned && { planned: { ...planned, cells: planned.cells.map(anonymousCase) } }),
     observations: observations.map((observation) =>
       observation.question.step === undefined ? observation : anonymousObservation(observation, keyOf(observation.question.key), isPublic),

@@ -9,11 +9,15 @@ const TOKENS =
 
 const isDate = (token: string): boolean => /^\d{4}-\d\d-\d\d/.test(token);
 
+/** Returns true if the token at this offset is the authority (login, host and port) of a URL. */
 const isAuthority = (text: string, offset: number): boolean => text.slice(0, offset).endsWith('://');
 
-/** Returns the tokens of a text as {@link wordFilter} looks them up, without addresses. */
+/** Returns the tokens of a text, for the `names` allowlist of {@link wordFilter}. URL authorities and IP addresses are left out. */
 export const namesIn = (text: string): readonly string[] =>
-  [...text.matchAll(TOKENS)].flatMap(({ 0: token, index }) => (isAuthority(text, index) || isIP(token) !== 0 ? [] : [token]));
+  [...text.matchAll(TOKENS)]
+    .filter((match) => !isAuthority(text, match.index))
+    .map(([token]) => token)
+    .filter((token) => isIP(token) === 0);
 
 /** Anonymises texts by replacing every word that is not on an allowlist. */
 export interface WordFilter {
@@ -38,7 +42,8 @@ export function wordFilter(words: ReadonlySet<string>, names: ReadonlySet<string
     numbers.set(token, number);
     return `x${number}`;
   };
-  const isAllowedPart = (part: string): boolean => part === '' || /^\d{1,4}$/.test(part) || words.has(part.toLowerCase());
+  const isShortNumber = (part: string): boolean => /^\d{1,4}$/.test(part);
+  const isAllowedPart = (part: string): boolean => part === '' || isShortNumber(part) || words.has(part.toLowerCase());
   const isListed = (token: string): boolean => {
     if (names.has(token) || isDate(token)) return true;
     const isAddress = token.includes('@') || isIP(token) !== 0;

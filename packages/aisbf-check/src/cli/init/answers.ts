@@ -4,12 +4,14 @@ import type { NodeAnswer } from './node-list.js';
 export interface InitAnswers {
   readonly name: string;
   readonly nodes: readonly NodeAnswer[];
+  /** The load balancer. `upstreamHeader` is its response header that names the node which served a request. */
   readonly entry?: { readonly url: string; readonly upstreamHeader?: string };
   /** The variable with a global token, which is listed in the nodes' configuration. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
   /** The variable with the MySQL URL. */
   readonly mysql?: string;
+  /** Redis and its key prefixes. Here `url` is the name of the variable that holds the URL. */
   readonly redis?: { readonly url: string; readonly cachePrefix?: string; readonly responsePrefix?: string };
   /** The proxy as the cluster file will declare it: `env`, or a URL whose password is written as `${NAME}`. */
   readonly proxy?: string;
@@ -45,7 +47,7 @@ export const splitCommaList = (text: string): readonly string[] =>
     .filter((word) => word !== '');
 
 /** Returns every environment variable that the cluster file will refer to. */
-export const variablesOf = ({ globalToken, user, mysql, redis, proxy = '' }: InitAnswers): readonly string[] => [
-  ...[globalToken, user?.token, mysql, redis?.url].filter((name) => name !== undefined),
-  ...[...proxy.matchAll(/\$\{(\w+)\}/g)].flatMap(([, name]) => name ?? []),
-];
+export function variablesOf({ globalToken, user, mysql, redis, proxy = '' }: InitAnswers): readonly string[] {
+  const proxyVariables = [...proxy.matchAll(/\$\{(\w+)\}/g)].map(([, name]) => name);
+  return [globalToken, user?.token, mysql, redis?.url, ...proxyVariables].filter((name) => name !== undefined);
+}

@@ -6,13 +6,16 @@ import { balancerProblem, countOf, upstreamLines } from './messages.js';
 import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
+/** The result of the questions about the load balancer in the `init` dialog. */
 export interface BalancerPart {
   /** The header that was chosen, with the node behind each of its values. */
   readonly upstream?: UpstreamProposal;
 }
 
-type Entry = NonNullable<InitAnswers['entry']>;
+/** The cluster file calls the load balancer `entry`. */
+type BalancerAnswer = NonNullable<InitAnswers['entry']>;
 
+/** These are the values of the menu items "none" and "another one". */
 const NONE_CHOICE = '-';
 const OTHER_CHOICE = '?';
 
@@ -75,18 +78,19 @@ function reportReachedNodes(
 export async function askForBalancer(
   context: DialogContext,
   nodes: readonly DiscoveredNode[],
-  save: (entry: Entry) => void,
+  save: (balancer: BalancerAnswer) => void,
 ): Promise<BalancerPart> {
-  const { dialog, discovery, earlier } = context;
+  const { dialog, discovery, earlier: earlierAnswers } = context;
   const check = (text: string): string | undefined => {
     if (text.trim() === '') return undefined;
     const isNodeAddress = nodes.some(({ url }) => URL.canParse(text) && new URL(text).href === new URL(url).href);
     return isNodeAddress ? 'this is the address of a node. Leave it empty if there is no balancer.' : urlProblem(text);
   };
-  let initial = earlier?.entry?.url;
+  let initial = earlierAnswers?.entry?.url;
   for (;;) {
     const message = 'Address of the load balancer (empty for none)';
-    const url = (await dialog.text({ message, example: 'https://ai.example', check, ...omitUndefined({ initial }) })).replace(/\/+$/, '');
+    const enteredUrl = await dialog.text({ message, example: 'https://ai.example', check, ...omitUndefined({ initial }) });
+    const url = enteredUrl.replace(/\/+$/, '');
     if (url === '') return {};
     save({ url });
     const nodeUrls = nodes.map((node) => node.url);
@@ -94,7 +98,9 @@ export async function askForBalancer(
     const problem = balancerProblem(responses);
     if (problem !== undefined) dialog.say('bad', `${url}: ${problem}`);
     if (responses.every((response) => response.problem !== undefined)) {
-      if (await dialog.confirm('The balancer does not respond. Keep its address anyway?', false)) return {};
+      const keepsAddress = await dialog.confirm('The balancer does not respond. Keep its address anyway?', false);
+      // The address is already saved, and no header can be found without a response.
+      if (keepsAddress) return {};
       initial = url;
       continue;
     }

@@ -5,6 +5,7 @@ import { countOf, nodeLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
+/** The nodes as the user entered them in the `init` dialog, and what probing found at each address. */
 export interface NodesPart {
   readonly entered: readonly EnteredNode[];
   readonly discovered: readonly DiscoveredNode[];
@@ -18,10 +19,10 @@ const formatNodes = (nodes: readonly EnteredNode[]): string =>
  * @param save is called with each answer, so that it survives Ctrl-C
  */
 export async function askForNodes(
-  { dialog, discovery, earlier }: DialogContext,
+  { dialog, discovery, earlier: earlierAnswers }: DialogContext,
   save: (nodes: readonly EnteredNode[]) => void,
 ): Promise<NodesPart> {
-  let initial = earlier === undefined ? undefined : formatNodes(earlier.nodes);
+  let initial = earlierAnswers === undefined ? undefined : formatNodes(earlierAnswers.nodes);
   for (;;) {
     const text = await dialog.text({
       message: 'Addresses of the nodes, not of the balancer (separated by spaces; NAME=URL to name one)',

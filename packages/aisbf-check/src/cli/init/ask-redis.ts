@@ -5,8 +5,10 @@ import { proposePrefixes } from './propose-prefixes.js';
 import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;
+/** The value of the menu item "another one". */
 const OTHER_CHOICE = '?';
 
+/** Asks for a key prefix. If several prefixes were found in Redis, the user chooses among them. */
 async function askForPrefix({ dialog }: DialogContext, subject: string, found: readonly string[], defaultPrefix: string): Promise<string> {
   const askForText = (initial: string) => dialog.text({ message: `Prefix of the ${subject}`, initial, check: prefixProblem });
   if (found.length < 2) return askForText(found[0] ?? defaultPrefix);
@@ -18,16 +20,16 @@ async function askForPrefix({ dialog }: DialogContext, subject: string, found: r
 }
 
 /**
- * Asks for the Redis URL and the two key prefixes. It proposes the prefixes that the key names in Redis show.
+ * Asks for the Redis URL and two key prefixes: one for the nodes' state, one for the response cache. It scans Redis to propose them.
  * @param save is called with each answer, so that it survives Ctrl-C
  */
 export async function askForRedis(context: DialogContext, save: (redis: Redis) => void): Promise<void> {
-  const { dialog, discovery, isSet, earlier } = context;
+  const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
   const urlVariable = await askForVariable(
     context,
     'Environment variable with the Redis URL (empty for none)',
     'AISBF_CHECK_REDIS_URL',
-    earlier?.redis?.url,
+    earlierAnswers?.redis?.url,
   );
   if (urlVariable === undefined) return;
   save({ url: urlVariable });
@@ -38,7 +40,7 @@ export async function askForRedis(context: DialogContext, save: (redis: Redis) =
   else if (scan !== undefined)
     dialog.say('info', `${countOf(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
   const found = proposePrefixes(scan?.keys ?? []);
-  const cachePrefix = await askForPrefix(context, "nodes' cache keys", found.cache, earlier?.redis?.cachePrefix ?? 'aisbf:');
+  const cachePrefix = await askForPrefix(context, "nodes' cache keys", found.cache, earlierAnswers?.redis?.cachePrefix ?? 'aisbf:');
   save({ url: urlVariable, cachePrefix });
   // If environments share Redis, the response prefix of each one usually starts with its cache prefix.
   const matching = found.response.filter((prefix) => prefix.startsWith(cachePrefix));

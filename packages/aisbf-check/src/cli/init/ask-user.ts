@@ -5,13 +5,14 @@ import type { DiscoveredNode, UserListing } from './discovery/observations.js';
 import { tokenLine } from './messages.js';
 import { proposeRole } from './propose-role.js';
 
+/** The result of the questions about an AISBF user in the `init` dialog. */
 export interface UserPart {
   readonly answer?: UserAnswer;
   /** The routes and role that one node lists for the user. Undefined if they were not read. */
   readonly listing?: UserListing;
 }
 
-/** Builds the question that asks for consent, because reading a user's routes has a side effect on the node. */
+/** Builds the question that asks for consent. After listing a user's routes, a node ignores changes to that user until it restarts. */
 export const consentQuestion = (username: string): string =>
   `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
@@ -28,30 +29,31 @@ export async function askForUser(
   reachableNodes: readonly DiscoveredNode[],
   save: (answer: UserAnswer) => void,
 ): Promise<UserPart> {
-  const { dialog, discovery, isSet, earlier } = context;
+  const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
   const username = await dialog.text({
     message: 'Name of a user, exactly as in the database (empty for none)',
     example: 'alice',
-    ...(earlier?.user === undefined ? {} : { initial: earlier.user.username }),
+    ...omitUndefined({ initial: earlierAnswers?.user?.username }),
+    // Any name is valid.
     check: () => undefined,
   });
   if (username === '') return {};
-  const token = await askForVariable(
+  const tokenVariable = await askForVariable(
     context,
     `Environment variable with a token of ${username} (empty: leave ${username} out)`,
     'AISBF_CHECK_USER_TOKEN',
-    earlier?.user?.token,
+    earlierAnswers?.user?.token,
   );
-  if (token === undefined) return {};
+  if (tokenVariable === undefined) return {};
   const question = `Is ${username} a dedicated test user, which no app uses? Write checks touch only its rows.`;
   const dedicated = await dialog.confirm(question, false);
-  const answer: UserAnswer = { username, token, ...(dedicated ? { dedicated } : {}) };
+  const answer: UserAnswer = { username, token: tokenVariable, ...(dedicated ? { dedicated } : {}) };
   save(answer);
-  if (!isSet(token) || reachableNodes.length === 0) return { answer };
+  if (!isSet(tokenVariable) || reachableNodes.length === 0) return { answer };
   const urls = reachableNodes.map(({ url }) => url);
   const tokenResults = await dialog.during('Trying the token on each node', () => discovery.userToken(answer, urls));
   const accepting = tokenResults.find(({ accepted }) => accepted);
-  dialog.say(tokenResults.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${token}`, tokenResults));
+  dialog.say(tokenResults.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${tokenVariable}`, tokenResults));
   if (accepting === undefined || !(await mayReadRoutes(context, answer))) return { answer };
   const userListing = await dialog.during(`Reading what ${username} has on ${accepting.url}`, () =>
     discovery.listings(answer, accepting.url),

@@ -18,12 +18,14 @@ async function assertCertificateFile(file: string, cwd: string): Promise<void> {
 }
 
 /**
- * Validates the files of `--ca`, and returns their paths for the cluster file. Relative paths are made relative to its folder.
+ * Validates the certificate files of `init --ca`, and returns their paths as the cluster file will name them: absolute paths stay, and
+ * other paths become relative to the cluster file's folder.
  * @throws {UsageError} if a file holds no certificate
  */
 export async function readCaFiles(files: readonly string[], clusterFile: string, cwd: string): Promise<readonly string[]> {
   for (const file of files) await assertCertificateFile(file, cwd);
-  return files.map((file) => (isAbsolute(file) ? file : relative(dirname(clusterFile), resolve(cwd, file)).split(sep).join('/')));
+  const fromClusterFolder = (file: string): string => relative(dirname(clusterFile), resolve(cwd, file)).split(sep).join('/');
+  return files.map((file) => (isAbsolute(file) ? file : fromClusterFolder(file)));
 }
 
 /**
@@ -36,6 +38,8 @@ export function withCaFile(answers: InitAnswers, [ca, ...more]: readonly string[
       'Failed to read --ca: --from-env sends nothing, so it cannot tell which file fits which node. Please give one file, or use --from.',
     );
   if (ca === undefined) return answers;
-  const urls = [...answers.nodes, ...(answers.entry === undefined ? [] : [answers.entry])].map(({ url }) => url);
+  const { nodes, entry: balancer } = answers;
+  const urls = nodes.map(({ url }) => url);
+  if (balancer !== undefined) urls.push(balancer.url);
   return { ...answers, tls: Object.fromEntries(urls.filter(isHttps).map((url) => [url, { ca }])) };
 }

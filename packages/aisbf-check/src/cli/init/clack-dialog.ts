@@ -6,6 +6,7 @@ import { Cancelled, type Choice, type Dialog } from './dialog.js';
 /** A long list shows this many items at a time. */
 const MAX_VISIBLE_ITEMS = 12;
 
+/** Returns the answer of a prompt. Clack returns a symbol after Ctrl-C, and then this throws `Cancelled`. */
 function unlessCancelled<T>(answer: T | symbol): T {
   if (isCancel(answer) || typeof answer === 'symbol') throw new Cancelled('cancelled');
   return answer;
@@ -30,6 +31,7 @@ async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<
 
 /** Implements the prompts of `init` with the clack library. They are written to `output` (stderr), so that stdout has only results. */
 export function clackDialog(output: Writable, signal: AbortSignal): Dialog {
+  // Clack returns a plain string, so the option is looked up to restore its narrower type.
   const chosenValue = <T extends string>(options: readonly Choice<T>[], value: string): T => {
     const chosen = options.find((option) => option.value === value);
     if (chosen === undefined) throw new Cancelled('nothing was chosen');

@@ -3,6 +3,7 @@ import type { NodeAnswer } from './node-list.js';
 
 /** Every JSON string is also a valid YAML string with the same value. */
 const quoted = (text: string): string => JSON.stringify(text);
+/** Returns `"${VARIABLE}"`, which makes the cluster file read a value from the environment. */
 const reference = (variable: string): string => `"\${${variable}}"`;
 
 /** Renders a commented section. If it has no lines, the example is written as a comment instead. */
@@ -17,15 +18,19 @@ function tlsKey({ tls }: InitAnswers, url: string): string {
   return settings.length === 0 ? '' : `, tls: { ${settings.join(', ')} }`;
 }
 
-const nodeLine = ({ id, url, upstream }: NodeAnswer, answers: InitAnswers): string =>
-  `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`}${tlsKey(answers, url)} }`;
-
-function userLine({ username, token, role, dedicated }: UserAnswer): string {
-  const optionalKeys = `${role === undefined ? '' : `role: ${role}, `}${dedicated ? 'harness: true, ' : ''}`;
-  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${optionalKeys}token: ${reference(token)} }`;
+function nodeLine({ id, url, upstream }: NodeAnswer, answers: InitAnswers): string {
+  const upstreamKey = upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`;
+  return `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstreamKey}${tlsKey(answers, url)} }`;
 }
 
-/** Returns the identity id for the global token, which must differ from the user's. */
+function userLine({ username, token, role, dedicated }: UserAnswer): string {
+  const roleKey = role === undefined ? '' : `role: ${role}, `;
+  // The cluster file marks a dedicated test user with `harness`.
+  const harnessKey = dedicated ? 'harness: true, ' : '';
+  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${roleKey}${harnessKey}token: ${reference(token)} }`;
+}
+
+/** Returns the id of the global token in the cluster file: `ops`, unless the user already has that name. */
 const globalId = ({ user }: InitAnswers): string => (user?.username === 'ops' ? 'global' : 'ops');
 
 function identityLines(answers: InitAnswers): readonly string[] {
@@ -66,18 +71,18 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
 /**
  * Renders the cluster file that `init` writes. Sections without answers appear as commented examples.
  * @param schema path of the JSON schema, for editors
- * @param specsFolder the folder that holds its specs, if there is one
+ * @param specsFolder the folder with the cluster's specs (user-written tests), if there is one
  */
 export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string): string {
-  const { entry } = answers;
-  const header = entry?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(entry.upstreamHeader)}`;
+  const { entry: balancer } = answers;
+  const headerKey = balancer?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(balancer.upstreamHeader)}`;
   const sections = [
     `# yaml-language-server: $schema=${schema}`,
     '# This file describes your cluster. `aisbf-check explain cluster-file` lists every key. Secrets are read from environment variables.',
     `name: ${quoted(answers.name)}`,
     section(
       'The load balancer. upstreamHeader is its response header that names the node. Set nodes[].upstream if that name is neither the id nor host:port.',
-      entry === undefined ? [] : [`entry: { url: ${quoted(entry.url)}${header}${tlsKey(answers, entry.url)} }`],
+      balancer === undefined ? [] : [`entry: { url: ${quoted(balancer.url)}${headerKey}${tlsKey(answers, balancer.url)} }`],
       ['entry: { url: "https://ai.example", upstreamHeader: x-upstream }'],
     ),
     [
@@ -137,5 +142,6 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       ['waivers:', '  - { finding: node-unreachable, culprits: [n3], reason: new disk, expires: 2030-01-31 }'],
     ),
   ];
+  // Blank lines separate the sections. The first blank line is removed, so that the two opening comments stay together.
   return `${sections.join('\n\n').replace('\n\n', '\n')}\n`;
 }

@@ -6,6 +6,7 @@ import { variableProblem } from './validators.js';
 /** The context that every question of the `init` dialog gets. */
 export interface DialogContext {
   readonly dialog: Dialog;
+  /** Sends the requests that explore the cluster. */
   readonly discovery: ClusterDiscovery;
   /** The answers of an interrupted dialog, which become the initial values. */
   readonly earlier?: InitAnswers;
@@ -15,14 +16,17 @@ export interface DialogContext {
   problemOf(answers: InitAnswers): string | undefined;
 }
 
-/** Asks for the name of an environment variable. It proposes the earlier answer, or the default name if that is set. Undefined means none. */
+/**
+ * Asks for the name of an environment variable, and returns undefined if the user enters none.
+ * The prompt is prefilled with `earlierAnswer`, or else with `defaultName` if that variable is set.
+ */
 export async function askForVariable(
   { dialog, isSet }: DialogContext,
   message: string,
   defaultName: string,
-  earlier: string | undefined,
+  earlierAnswer: string | undefined,
 ): Promise<string | undefined> {
-  const proposed = earlier ?? (isSet(defaultName) ? defaultName : undefined);
+  const proposed = earlierAnswer ?? (isSet(defaultName) ? defaultName : undefined);
   const initial = proposed === undefined ? {} : { initial: proposed };
   const name = await dialog.text({ message, ...initial, example: defaultName, check: variableProblem });
   if (name === '') return undefined;

@@ -22,9 +22,11 @@ export interface Dialog {
     readonly options: readonly Choice<string>[];
     readonly initial: readonly string[];
   }): Promise<readonly string[]>;
+  /** Asks a yes-or-no question. `initial` is the preselected answer. */
   confirm(message: string, initial: boolean): Promise<boolean>;
   /** Shows a progress message while `work` runs. */
   during<T>(activity: string, work: () => Promise<T>): Promise<T>;
+  /** Prints a message, styled as information, success or warning. */
   say(kind: 'info' | 'good' | 'bad', text: string): void;
 }
 

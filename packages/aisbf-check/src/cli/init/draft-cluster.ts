@@ -7,16 +7,21 @@ import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 
+/** A draft is only parsed and never opened in an editor, so it needs no path to the JSON schema. */
+const NO_SCHEMA_PATH = '';
+
 /** Returns the environment with placeholders for unset variables, so that the rest of a new cluster file can be validated. */
 function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['env'] {
-  const addresses: [string | undefined, string][] = [
-    [mysql, 'mysql://reader:x@db.invalid/aisbf'],
-    [redis?.url, 'redis://cache.invalid/0'],
-  ];
-  const placeholders = Object.fromEntries(addresses.flatMap(([name, value]) => (name === undefined ? [] : [[name, value]])));
-  const lookUp = (real: Io['env'], name: string): string | undefined =>
-    // Proxy variables get no placeholder, because an unset one means that there is no proxy.
-    PROXY_VARIABLES.includes(name) ? real[name] : real[name] || (placeholders[name] ?? 'stand-in');
+  // The variables for MySQL and Redis need placeholders that are valid URLs.
+  const urlPlaceholders = new Map<string, string>();
+  if (mysql !== undefined) urlPlaceholders.set(mysql, 'mysql://reader:x@db.invalid/aisbf');
+  if (redis !== undefined) urlPlaceholders.set(redis.url, 'redis://cache.invalid/0');
+  const lookUp = (real: Io['env'], name: string): string | undefined => {
+    // HTTP_PROXY and the like get no placeholder, because an unset one means that there is no proxy.
+    if (PROXY_VARIABLES.includes(name)) return real[name];
+    const placeholder = urlPlaceholders.get(name) ?? 'stand-in';
+    return real[name] || placeholder;
+  };
   return new Proxy(env, { get: (real, name) => (typeof name === 'string' ? lookUp(real, name) : undefined) });
 }
 
@@ -34,13 +39,13 @@ export const parseDraft = (text: string, answers: InitAnswers, env: Io['env'], f
  */
 export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, 'nodes'>, env: Io['env'], file: string): Cluster => {
   const withDefaults: InitAnswers = { name: 'init', routes: [], ...answers };
-  return parseDraft(clusterText(withDefaults, ''), withDefaults, env, file);
+  return parseDraft(clusterText(withDefaults, NO_SCHEMA_PATH), withDefaults, env, file);
 };
 
 /** Returns the first validation error of a cluster file with these answers, or undefined. */
 export function draftProblem(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
   try {
-    parseDraft(clusterText(answers, ''), answers, env, file);
+    parseDraft(clusterText(answers, NO_SCHEMA_PATH), answers, env, file);
     return undefined;
   } catch (error) {
     if (error instanceof ClusterFileError) return error.problems[0]?.message ?? error.message;

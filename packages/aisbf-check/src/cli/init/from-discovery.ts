@@ -14,11 +14,12 @@ import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamPropo
 export interface DiscoveryInput {
   readonly from: readonly string[];
   readonly name?: string;
+  /** The URL of the load balancer. */
   readonly entry?: string;
   /** This field, `mysql` and `redis` hold the names of environment variables that are set. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
-  /** True if the user's routes may be read although applications use that user. */
+  /** True if the user's routes may be read even for a real user. The node then ignores changes to that user until it restarts. */
   readonly mayList: boolean;
   readonly mysql?: string;
   readonly redis?: string;
@@ -32,6 +33,7 @@ export interface DiscoveryInput {
 export type ReportProgress = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
 
 interface Context {
+  /** The command line options. */
   readonly given: DiscoveryInput;
   readonly discovery: ClusterDiscovery;
   readonly say: ReportProgress;
@@ -45,6 +47,7 @@ interface DiscoveredUser {
   readonly listing?: UserListing;
 }
 
+/** Probes the load balancer (`entry` in the cluster file), and looks for the response header in which it names the node (`upstream`). */
 async function discoverBalancer({
   given,
   discovery,
@@ -74,6 +77,7 @@ async function discoverBalancer({
   return { entry: { url } };
 }
 
+/** Gives each node an id, and the balancer's name for the node if the cluster file needs it. */
 function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
   const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   return proposeIds(entered, balancerNames).map((id, index) => {
@@ -115,6 +119,7 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
+/** Tries the user's token on each node, and reads the user's routes from a node that accepts it. */
 async function discoverUser(context: Context): Promise<DiscoveredUser> {
   const { given, discovery, say, urls } = context;
   if (given.user === undefined) {
@@ -139,6 +144,7 @@ async function discoverUser(context: Context): Promise<DiscoveredUser> {
   return { answer: { ...given.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
 }
 
+/** Infers the two key prefixes from the keys in Redis, unless options give them. Returns undefined if one stays unknown. */
 async function discoverRedis({ given, discovery, say }: Context): Promise<InitAnswers['redis']> {
   if (given.redis === undefined) {
     say('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
@@ -151,32 +157,32 @@ async function discoverRedis({ given, discovery, say }: Context): Promise<InitAn
   const response = given.responsePrefix === undefined ? onePrefix('--response-prefix', found.response) : { prefix: given.responsePrefix };
   // A wrong prefix is worse than none, because every node would then be reported as using another one.
   if (cache.prefix === undefined || response.prefix === undefined) {
-    const why = [
-      cache.why === undefined ? '' : `cachePrefix: ${cache.why}`,
-      response.why === undefined ? '' : `responsePrefix: ${response.why}`,
-    ];
-    say('left-out', `redis: ${why.filter((line) => line !== '').join('; ')}.`);
+    const reasons: string[] = [];
+    if (cache.why !== undefined) reasons.push(`cachePrefix: ${cache.why}`);
+    if (response.why !== undefined) reasons.push(`responsePrefix: ${response.why}`);
+    say('left-out', `redis: ${reasons.join('; ')}.`);
     return undefined;
   }
   say('good', `redis: cachePrefix ${cache.prefix}, responsePrefix ${response.prefix}`);
   return { url: given.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
 }
 
+/** Returns the routes (models) for the cluster file: those of `--routes`, or a selection of those that the nodes list. */
 function chooseRoutes(
   { given, say, nodes }: Context,
-  tokens: readonly TokenResult[],
-  token: string | undefined,
+  globalTokenResults: readonly TokenResult[],
+  globalToken: string | undefined,
   discoveredUser: DiscoveredUser,
 ): readonly string[] {
   const reachable = nodes.filter(({ problem }) => problem === undefined);
-  const proposals = proposeRoutes(reachable, tokens, discoveredUser.listing);
-  const empty = proposals.flatMap(({ model, isEmpty }) => (isEmpty ? model : []));
+  const proposals = proposeRoutes(reachable, globalTokenResults, discoveredUser.listing);
+  const empty = proposals.filter(({ isEmpty }) => isEmpty).map(({ model }) => model);
   if (given.routes !== undefined) {
     for (const model of given.routes.filter((named) => empty.includes(named)))
       say('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
     return given.routes;
   }
-  const callable = proposals.filter(({ kind }) => isCallable(kind, token, discoveredUser.answer));
+  const callable = proposals.filter(({ kind }) => isCallable(kind, globalToken, discoveredUser.answer));
   const chosen = routesToWrite(callable);
   if (chosen.length > 0) say('good', `routes: ${chosen.join(', ')}`);
   if (empty.length > 0) say('left-out', `routes without members: ${empty.join(', ')}.`);

@@ -35,24 +35,25 @@ export function answersFromEnv(env: Readonly<Record<string, string | undefined>>
       `Failed to write a cluster file: AISBF_CHECK_NODES names no node. Please set it. These variables are supported:\n${lines}`,
     );
   }
-  const [username, token] = [readVariable('AISBF_CHECK_USER'), nameIfSet('AISBF_CHECK_USER_TOKEN')];
+  const username = readVariable('AISBF_CHECK_USER');
+  const token = nameIfSet('AISBF_CHECK_USER_TOKEN');
   if ((username === undefined) !== (token === undefined)) {
     throw new UsageError(
       'Failed to write a cluster file: only one of AISBF_CHECK_USER and AISBF_CHECK_USER_TOKEN is set. Please set both, or none.',
     );
   }
-  const [entry, upstreamHeader] = [readVariable('AISBF_CHECK_ENTRY'), readVariable('AISBF_CHECK_UPSTREAM_HEADER')];
-  const [globalToken, mysql, redis] = [
-    nameIfSet('AISBF_CHECK_TOKEN'),
-    nameIfSet('AISBF_CHECK_MYSQL_URL'),
-    nameIfSet('AISBF_CHECK_REDIS_URL'),
-  ];
-  const [cachePrefix, responsePrefix] = [readVariable('AISBF_CHECK_CACHE_PREFIX'), readVariable('AISBF_CHECK_RESPONSE_PREFIX')];
+  const balancerUrl = readVariable('AISBF_CHECK_ENTRY');
+  const upstreamHeader = readVariable('AISBF_CHECK_UPSTREAM_HEADER');
+  const globalToken = nameIfSet('AISBF_CHECK_TOKEN');
+  const mysql = nameIfSet('AISBF_CHECK_MYSQL_URL');
+  const redis = nameIfSet('AISBF_CHECK_REDIS_URL');
+  const cachePrefix = readVariable('AISBF_CHECK_CACHE_PREFIX');
+  const responsePrefix = readVariable('AISBF_CHECK_RESPONSE_PREFIX');
   return {
     name: readVariable('AISBF_CHECK_NAME') ?? 'aisbf',
     nodes,
     ...omitUndefined({
-      entry: entry === undefined ? undefined : { url: entry, ...omitUndefined({ upstreamHeader }) },
+      entry: balancerUrl === undefined ? undefined : { url: balancerUrl, ...omitUndefined({ upstreamHeader }) },
       globalToken,
       user: username === undefined || token === undefined ? undefined : { username, token },
       mysql,

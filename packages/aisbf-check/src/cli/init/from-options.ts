@@ -9,6 +9,7 @@ import { modelsProblem, nodesProblem, urlProblem, variableProblem } from './vali
 export interface FromOptions {
   readonly from?: readonly string[];
   readonly name?: string;
+  /** The URL of the load balancer. */
   readonly entry?: string;
   readonly tokenEnv?: string;
   readonly user?: string;
@@ -26,11 +27,15 @@ function assertValid(option: string, problem: string | undefined): void {
   if (problem !== undefined) throw new UsageError(`Failed to read ${option}: ${problem} Please correct it.`);
 }
 
-/** Returns the named environment variable, which must be set because it is used at once. Without a name, the default is used if it is set. */
+/**
+ * Returns the name of the environment variable that an option selects. Without the option, it returns `defaultName` if that variable is set.
+ * @throws {UsageError} if the option names a variable that is not set
+ */
 function resolveVariable(option: string, named: string | undefined, defaultName: string, env: Io['env']): string | undefined {
-  if (named === undefined) return (env[defaultName] ?? '') === '' ? undefined : defaultName;
+  const isSet = (name: string): boolean => Boolean(env[name]);
+  if (named === undefined) return isSet(defaultName) ? defaultName : undefined;
   assertValid(option, variableProblem(named));
-  if ((env[named] ?? '') === '')
+  if (!isSet(named))
     throw new UsageError(`Failed to read ${option}: $${named} is not set. Please set it, as it is used to probe the cluster.`);
   return named;
 }
@@ -81,6 +86,7 @@ export function assertNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv,
  * @throws {UsageError} if an option is invalid
  */
 export function parseFromOptions(options: FromOptions, from: readonly string[], env: Io['env']): DiscoveryInput {
+  // `--from` takes several values, so it swallows a file name that follows it.
   const file = from.find((word) => /\.ya?ml$/.test(word) && !word.includes('://'));
   if (file !== undefined)
     throw new UsageError(

@@ -25,6 +25,7 @@ export function balancerProblem(responses: readonly BalancerResponse[]): string 
   return `${failed.length} of ${countOf(responses.length, 'request')} failed: ${failed[0]?.problem}`;
 }
 
+/** Says which node each value of a balancer header stands for. An `UpstreamProposal` is a response header that may name the node. */
 const valueLines = ({ values, nodeOf }: UpstreamProposal): readonly string[] =>
   values.toSorted().map((value) => `${value} is ${nodeOf.get(value) ?? 'unknown'}`);
 

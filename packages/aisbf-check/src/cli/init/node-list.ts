@@ -16,9 +16,9 @@ export interface EnteredNode {
 export function parseNodeList(text: string): readonly EnteredNode[] {
   const words = text.split(/[\s,]+/).filter((word) => word !== '');
   return words.map((word) => {
-    const named = /^([\w.-]+)=(.+)$/.exec(word);
-    const url = (named?.[2] ?? word).replace(/\/+$/, '');
-    return named?.[1] === undefined ? { url } : { id: named[1], url };
+    const [, id, address = word] = /^([\w.-]+)=(.+)$/.exec(word) ?? [];
+    const url = address.replace(/\/+$/, '');
+    return id === undefined ? { url } : { id, url };
   });
 }
 

@@ -12,6 +12,7 @@ const partialFileSchema = z.looseObject({
   redis: z.looseObject({ url: z.string(), cachePrefix: z.string().optional(), responsePrefix: z.string().optional() }).optional(),
 });
 
+/** Extracts `NAME` from `${NAME}`. */
 const variableIn = (text: string | undefined): string | undefined => /^\$\{(\w+)\}$/.exec(text ?? '')?.[1];
 
 /** Restores the answers of an interrupted `init` dialog from the partial cluster file that it saved. Returns undefined if that is unusable. */
@@ -25,17 +26,18 @@ export function previousAnswers(text: string): InitAnswers | undefined {
   }
   const { data } = partialFileSchema.safeParse(document);
   if (data === undefined) return undefined;
-  const { name, nodes, entry, identities = [] } = data;
+  const { name, nodes, entry: balancer, identities = [] } = data;
   const globalToken = variableIn(identities.find(({ kind }) => kind === 'global')?.token);
   const user = identities.find(({ kind }) => kind === 'user');
   const userToken = variableIn(user?.token);
-  const [mysql, redis] = [variableIn(data.mysql?.url), variableIn(data.redis?.url)];
+  const mysql = variableIn(data.mysql?.url);
+  const redis = variableIn(data.redis?.url);
   const { cachePrefix, responsePrefix } = data.redis ?? {};
   return {
     name,
     nodes: nodes.map(({ id, url }) => ({ id, url })),
     ...omitUndefined({
-      entry: entry && { url: entry.url },
+      entry: balancer && { url: balancer.url },
       globalToken,
       user: user?.username === undefined || userToken === undefined ? undefined : { username: user.username, token: userToken },
       mysql,

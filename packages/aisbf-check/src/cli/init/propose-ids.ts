@@ -13,12 +13,13 @@ function labelOf(url: string): string | undefined {
 }
 
 /**
- * Proposes an id for each node. In order of preference, it uses the id that the user entered, the balancer's name for the node (if every
- * node has a short one), the first label of its host name, or `n1`, `n2`, ...
+ * Proposes an id for each node of a new cluster file. An id that the user entered is kept. The other ids come from the first of these
+ * sources that gives every node a valid, unique id: the balancer's names for the nodes, the first labels of the host names, `n1`, `n2`, ...
  */
-export function proposeIds(nodes: readonly EnteredNode[], calledByBalancer: ReadonlyMap<string, string>): readonly string[] {
+export function proposeIds(nodes: readonly EnteredNode[], balancerNameByUrl: ReadonlyMap<string, string>): readonly string[] {
   const balancerNames = nodes.map(({ url }) => {
-    const name = calledByBalancer.get(url);
+    const name = balancerNameByUrl.get(url);
+    // Only a plain word is usable. An address such as `10.0.0.1:17765` is not.
     return name !== undefined && /^[A-Za-z][\w-]*$/.test(name) ? name : undefined;
   });
   const labels = nodes.map(({ url }) => labelOf(url));

@@ -1,14 +1,17 @@
 /** The prefixes of AISBF's keys in Redis, the most used first. */
 export interface PrefixProposal {
+  /** The prefixes of the keys that hold the nodes' shared state. */
   readonly cache: readonly string[];
+  /** The prefixes of the response cache. */
   readonly response: readonly string[];
 }
 
-/** AISBF always puts `aisbf:` between the configured prefix and these key names (docs/internals/aisbf 5.2). */
+/** Captures the configured prefix of a state key. AISBF always adds `aisbf:` after that prefix (measured in docs/internals/aisbf 5.2). */
 const CACHE_KEY = /^(.+?)aisbf:(?:provider_manual_disabled|provider_disabled|adaptive_rate_limiter):/;
-/** An entry of the response cache (docs/internals/aisbf 5.3). */
+/** Captures the configured prefix of a response cache key (measured in docs/internals/aisbf 5.3). */
 const RESPONSE_KEY = /^(.+?)endpoint:[^|]*\|model:/;
 
+/** Returns the distinct prefixes that the pattern captures, the most frequent first. */
 function prefixesOf(keys: readonly string[], pattern: RegExp): readonly string[] {
   const counts = new Map<string, number>();
   for (const key of keys) {
@@ -31,8 +34,8 @@ export const proposePrefixes = (keys: readonly string[]): PrefixProposal => ({
  * @param option the command line option that sets the prefix explicitly
  */
 export function onePrefix(option: string, found: readonly string[]): { readonly prefix?: string; readonly why?: string } {
-  if (found.length === 1) return found[0] === undefined ? {} : { prefix: found[0] };
-  return {
-    why: found.length === 0 ? `no key shows it: add ${option} PREFIX` : `keys show ${found.join(' and ')}, so add ${option} PREFIX`,
-  };
+  const [prefix] = found;
+  if (prefix === undefined) return { why: `no key shows it: add ${option} PREFIX` };
+  if (found.length > 1) return { why: `keys show ${found.join(' and ')}, so add ${option} PREFIX` };
+  return { prefix };
 }

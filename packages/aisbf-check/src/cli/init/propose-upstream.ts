@@ -1,6 +1,6 @@
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
 
-/** A response header of the balancer that may name the node. */
+/** A response header of the load balancer that may name the node (the "upstream") which served the request, such as `x-upstream`. */
 export interface UpstreamProposal {
   readonly header: string;
   /** The distinct values of the header, in the order in which they were received. */
@@ -26,18 +26,25 @@ const IGNORED_HEADERS: ReadonlySet<string> = new Set([
 ]);
 
 /** After a failover, nginx lists every upstream that it tried. The last one is the one that responded. */
-const lastOf = (value: string): string => value.split(',').at(-1)?.trim() ?? value;
+const lastUpstreamIn = (value: string): string => value.split(',').at(-1)?.trim() ?? value;
+
+/** Returns the `host:port` of a URL, also if the port is the default one. */
+function hostWithPort({ host, hostname, port, protocol }: URL): string {
+  const defaultPort = protocol === 'https:' ? 443 : 80;
+  return port === '' ? `${hostname}:${defaultPort}` : host;
+}
 
 /** Returns the names and addresses that a balancer could use for this node, apart from a custom name. */
 function namesOf({ url, addresses, ownAddress }: DiscoveredNode): readonly string[] {
-  const { host, hostname, port, protocol } = new URL(url);
-  const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
-  const label = hostname.split('.')[0] ?? hostname;
+  const parsedUrl = new URL(url);
+  const { host, hostname } = parsedUrl;
+  const firstLabel = hostname.split('.')[0] ?? hostname;
+  const isNumericLabel = /^\d+$/.test(firstLabel);
   return [
     host,
     hostname,
-    withPort,
-    ...(/^\d+$/.test(label) ? [] : [label]),
+    hostWithPort(parsedUrl),
+    ...(isNumericLabel ? [] : [firstLabel]),
     ...addresses,
     ...(ownAddress === undefined ? [] : [ownAddress]),
   ];
@@ -49,26 +56,27 @@ function findUniqueNode(nodes: readonly DiscoveredNode[], matches: (node: Discov
   return matching.length === 1 ? matching[0]?.url : undefined;
 }
 
-/** Finds the node for a header value: by its names, by the same header in its direct response, or by the address in its redirect. */
+/** Returns the URL of the node that a header value stands for, or undefined if that cannot be determined. */
 function nodeBehind(
   header: string,
   value: string,
   nodes: readonly DiscoveredNode[],
   responses: readonly BalancerResponse[],
 ): string | undefined {
-  const redirectAddresses = new Set(
-    responses.filter(({ headers }) => lastOf(headers[header] ?? '') === value).map(({ ownAddress }) => ownAddress),
-  );
+  const byName = findUniqueNode(nodes, (node) => namesOf(node).includes(value));
+  if (byName !== undefined) return byName;
+  // A node may send the same header when it is requested directly.
+  const byDirectResponse = findUniqueNode(nodes, ({ headers }) => headers[header] === value);
+  if (byDirectResponse !== undefined) return byDirectResponse;
+  // A node reveals its own address in its redirect to the login page. All responses with this value must agree on the address.
+  const responsesWithValue = responses.filter(({ headers }) => lastUpstreamIn(headers[header] ?? '') === value);
+  const redirectAddresses = new Set(responsesWithValue.map(({ ownAddress }) => ownAddress));
   const [redirectAddress] = redirectAddresses;
-  return (
-    findUniqueNode(nodes, (node) => namesOf(node).includes(value)) ??
-    findUniqueNode(nodes, ({ headers }) => headers[header] === value) ??
-    (redirectAddresses.size === 1 && redirectAddress !== undefined
-      ? findUniqueNode(nodes, ({ ownAddress }) => ownAddress === redirectAddress)
-      : undefined)
-  );
+  if (redirectAddresses.size !== 1 || redirectAddress === undefined) return undefined;
+  return findUniqueNode(nodes, ({ ownAddress }) => ownAddress === redirectAddress);
 }
 
+/** Returns a proposal if the header could name the node, otherwise undefined. */
 function evaluateHeader(
   header: string,
   nodes: readonly DiscoveredNode[],
@@ -76,19 +84,22 @@ function evaluateHeader(
 ): UpstreamProposal | undefined {
   const rawValues = responses.map(({ headers }) => headers[header]);
   if (rawValues.some((value) => value === undefined || value === '')) return undefined;
-  const values = [...new Set(rawValues.map((value) => lastOf(value ?? '')))];
+  const values = [...new Set(rawValues.map((value) => lastUpstreamIn(value ?? '')))];
   // A header with more values than there are nodes is a request id or a timestamp.
   if (values.length > nodes.length) return undefined;
-  const nodeOf = new Map(
-    values.flatMap((value): [string, string][] => {
-      const url = nodeBehind(header, value, nodes, responses);
-      return url === undefined ? [] : [[value, url]];
-    }),
-  );
+  const nodeOf = new Map<string, string>();
+  for (const value of values) {
+    const url = nodeBehind(header, value, nodes, responses);
+    if (url !== undefined) nodeOf.set(value, url);
+  }
   // A header that has two values for one node does not name nodes.
   if (new Set(nodeOf.values()).size < nodeOf.size) return undefined;
-  // If no value matches a node, a constant may be the balancer's name, a release or a region, and values that never repeat may be ids.
-  if (nodeOf.size === 0 && (values.length < 2 || values.length === responses.length)) return undefined;
+  if (nodeOf.size === 0) {
+    // A constant may be the balancer's name, a release or a region. Values that never repeat may be request ids.
+    const isConstant = values.length < 2;
+    const neverRepeats = values.length === responses.length;
+    if (isConstant || neverRepeats) return undefined;
+  }
   return { header, values, nodeOf };
 }
 
@@ -101,9 +112,11 @@ const SUGGESTIVE_NAME = /upstream|backend|served|server|node|host|pod/i;
 export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: readonly BalancerResponse[]): readonly UpstreamProposal[] {
   const successful = responses.filter(({ problem }) => problem === undefined);
   const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
+  const nameScore = ({ header }: UpstreamProposal): number => (SUGGESTIVE_NAME.test(header) ? 1 : 0);
   return headers
-    .flatMap((header) => evaluateHeader(header, nodes, successful) ?? [])
-    .sort((a, b) => b.nodeOf.size - a.nodeOf.size || Number(SUGGESTIVE_NAME.test(b.header)) - Number(SUGGESTIVE_NAME.test(a.header)));
+    .map((header) => evaluateHeader(header, nodes, successful))
+    .filter((proposal) => proposal !== undefined)
+    .sort((a, b) => b.nodeOf.size - a.nodeOf.size || nameScore(b) - nameScore(a));
 }
 
 /** Returns true if every value of the header was matched to a node. */
@@ -113,10 +126,9 @@ export const isFullyMatched = ({ values, nodeOf }: UpstreamProposal): boolean =>
 export const balancerNamesByUrl = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
   new Map([...nodeOf].map(([value, url]) => [url, value]));
 
-/** Returns the `upstream` key to write for a node. None is needed if the value is its id, host or `host:port`, which match by default. */
+/** Returns the header value to write as a node's `upstream`, or undefined if the value is the node's id or host, which match by default. */
 export function upstreamValue(node: { readonly id: string; readonly url: string }, value: string | undefined): string | undefined {
   if (value === undefined || value === node.id) return undefined;
-  const { host, hostname, port, protocol } = new URL(node.url);
-  const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
-  return value === host || value === withPort ? undefined : value;
+  const url = new URL(node.url);
+  return value === url.host || value === hostWithPort(url) ? undefined : value;
 }

@@ -29,6 +29,7 @@ function nodesWithIds(
   });
 }
 
+/** Proposes an id for each node, and lets the user edit the ids unless every node was entered with one. */
 async function askForIds(
   { dialog }: DialogContext,
   entered: readonly EnteredNode[],
@@ -51,6 +52,7 @@ async function askForIds(
   save(nodesWithIds(splitWords(text), entered, balancerNames));
 }
 
+/** Asks for the environment variable with a global token, and tries the token on each node. Returns the variable's name and the results. */
 async function askForGlobalToken(
   context: DialogContext,
   reachableUrls: readonly string[],
@@ -72,6 +74,7 @@ async function askForGlobalToken(
   }
 }
 
+/** Lets the user choose among the discovered routes (models), or enter routes if none were discovered. */
 async function askForRoutes(
   { dialog, problemOf }: DialogContext,
   answers: InitAnswers,
@@ -84,9 +87,11 @@ async function askForRoutes(
     return splitCommaList(await dialog.text({ message, example: 'autoselect:chat-default', check }));
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
-  const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
-    const partial = kind === 'own' || nodes === nodeCount ? undefined : `only on ${nodes} of ${countOf(nodeCount, 'node')}`;
-    const hint = isEmpty ? 'has no members' : partial;
+  const options = proposals.map(({ model, kind, nodes: listingNodeCount, isEmpty }) => {
+    // The user's own routes were read from one node only, so their count says nothing.
+    const isMissingOnSomeNodes = kind !== 'own' && listingNodeCount !== nodeCount;
+    const missingHint = isMissingOnSomeNodes ? `only on ${listingNodeCount} of ${countOf(nodeCount, 'node')}` : undefined;
+    const hint = isEmpty ? 'has no members' : missingHint;
     return { value: model, label: model, ...omitUndefined({ hint }) };
   });
   return dialog.pick({ message: 'Routes that your apps call', options, initial: routesToWrite(callable) });
@@ -103,9 +108,11 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
     answers = { ...answers, ...update, tls: context.discovery.tls };
     onAnswer(answers);
   };
-  const nodes = await askForNodes(context, (entered) =>
-    save({ nodes: proposeIds(entered, new Map()).map((id, index) => ({ id, url: entered[index]?.url ?? '' })) }),
-  );
+  const nodes = await askForNodes(context, (entered) => {
+    // The ids are provisional, because the balancer has not been probed yet.
+    const noBalancerNames = new Map<string, string>();
+    save({ nodes: nodesWithIds(proposeIds(entered, noBalancerNames), entered, noBalancerNames) });
+  });
   const reachable: readonly DiscoveredNode[] = nodes.discovered.filter(({ problem }) => problem === undefined);
   const urls = reachable.map(({ url }) => url);
   const balancer = await askForBalancer(context, nodes.discovered, (entry) => save({ entry }));

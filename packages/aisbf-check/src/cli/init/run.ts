@@ -45,7 +45,7 @@ async function askInTerminal(
       'Failed to start the dialog: standard input is not a terminal. Please run init in one, or name the nodes (--from URL...), or set the variables (--from-env).',
     );
   }
-  const [{ clackDialog }, { runInitDialog: journey }, { intro }] = await Promise.all([
+  const [{ clackDialog }, { runInitDialog }, { intro }] = await Promise.all([
     import('./clack-dialog.js'),
     import('./run-dialog.js'),
     import('@clack/prompts'),
@@ -68,7 +68,7 @@ async function askInTerminal(
       isSet: isSetIn(io.env),
       problemOf: (answers: InitAnswers) => draftProblem(answers, io.env, path),
     };
-    const entered = await journey(context, (current) => {
+    const entered = await runInitDialog(context, (current) => {
       answersSoFar = { ...current, ...proxySetting };
     });
     const answers = { ...entered, ...proxySetting };
@@ -76,12 +76,12 @@ async function askInTerminal(
     if (earlier !== undefined) await dropPartial(path);
     return answers;
   } catch (error) {
-    const saved = answersSoFar === undefined ? undefined : await keepPartial(path, answersSoFar, io);
+    const savedNotice = answersSoFar === undefined ? undefined : await keepPartial(path, answersSoFar, io);
     if (!(error instanceof Cancelled)) {
-      if (saved !== undefined) io.stderr.write(`${saved}\n`);
+      if (savedNotice !== undefined) io.stderr.write(`${savedNotice}\n`);
       throw error;
     }
-    io.stderr.write(`Interrupted, no cluster file was written. ${saved ?? 'Nothing was entered.'}\n`);
+    io.stderr.write(`Interrupted, no cluster file was written. ${savedNotice ?? 'Nothing was entered.'}\n`);
     io.end(EXIT_INTERRUPTED);
     return undefined;
   } finally {
@@ -107,7 +107,11 @@ async function discoverAnswers(
 const nextCommand = (command: string, file: string): string =>
   `aisbf-check ${command}${file === 'aisbf-check.yaml' ? '' : ` --cluster ${file}`}`;
 
-/** Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set. */
+/**
+ * Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set.
+ * @param path the absolute path of the file
+ * @param file the same file as the command line named it
+ */
 function announceFile(path: string, file: string, answers: InitAnswers, io: Io, next: string): boolean {
   const unset = variablesOf(answers).filter((name) => !isSetIn(io.env)(name));
   const nextStep = unset.length === 0 ? next : `Set ${unset.join(', ')} first. Next: ${nextCommand('doctor', file)}`;
@@ -117,7 +121,8 @@ function announceFile(path: string, file: string, answers: InitAnswers, io: Io, 
 
 /** Announces the new file and runs `doctor` on it, unless some of its variables are not set yet. */
 async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
-  if (!announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`)) return io.end(0);
+  const areVariablesSet = announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`);
+  if (!areVariablesSet) return io.end(0);
   await runDoctor({ cluster: path, lab: false }, io);
   io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
 }
@@ -125,10 +130,12 @@ async function announceAndRunDoctor(path: string, file: string, answers: InitAns
 /** Returns the proxy for the probes and the file. It is validated here, so that a `ProxyOptionError` comes before the first question. */
 function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
   if (proxy === undefined || proxy === NO_PROXY_AT_ALL) return {};
+  // This parses the option only to throw if it is invalid.
   saidProxy(proxy, io.env);
   return { proxy };
 }
 
+/** Collects the values without a dialog, for `--from-env` or `--from`. */
 async function answersFor(options: InitOptions, discoveryOptions: DiscoveryOptions, io: Io): Promise<InitAnswers> {
   const { caFiles, proxy } = discoveryOptions;
   const answers = options.fromEnv
@@ -137,7 +144,10 @@ async function answersFor(options: InitOptions, discoveryOptions: DiscoveryOptio
   return proxy === undefined ? answers : { ...answers, proxy };
 }
 
-/** Runs `init`: writes a valid cluster file, and overwrites one only with `--force`. Except with `--from-env`, it exits as `doctor` does. */
+/**
+ * Runs `init`, which writes a cluster file from a dialog, from probing the nodes (`--from`), or from variables (`--from-env`).
+ * Except with `--from-env`, it then runs `doctor` on the new file and uses the exit code of `doctor`.
+ */
 export async function runInit(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;

@@ -12,7 +12,7 @@ export interface Trust {
   readonly problem?: string;
 }
 
-/** Returns the certificate that the address shows to a client with these settings, or undefined if there is no handshake. */
+/** Makes a TLS handshake with these settings, and returns the server's certificates. Returns undefined if no handshake took place. */
 export type Handshake = (tls: TlsAnswer) => Promise<TlsResponse | undefined>;
 
 /** Makes a handshake with the only node of a cluster. Nothing is sent over the connection. */
@@ -26,36 +26,42 @@ const isSelfSigned = ({ subject, issuer }: Certificate): boolean => subject === 
 
 /** Returns a name that the certificate is valid for. It may begin with a wildcard. */
 function validName({ altNames, subject }: Certificate): string | undefined {
-  const names = altNames.flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? []);
-  return names.find((candidate) => isIP(candidate) === 0) ?? names[0] ?? /(?:^|, )CN=([^,]+)/.exec(subject)?.[1];
+  const names = altNames.map((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1]).filter((name) => name !== undefined);
+  const hostName = names.find((candidate) => isIP(candidate) === 0);
+  const commonName = /(?:^|, )CN=([^,]+)/.exec(subject)?.[1];
+  return hostName ?? names[0] ?? commonName;
 }
 
 /** Returns the settings for a certificate whose chain is trusted, and handles a host name that does not match it. */
 function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsResponse): Trust {
   const [certificate] = chain;
   const settings = tls.ca === undefined ? {} : { tls };
-  const name = certificate && validName(certificate);
-  if (wrongName === undefined || certificate === undefined || name === undefined) return settings;
-  // A trusted self-signed certificate identifies its server by itself. An authority signs for many servers, so there only the name does.
+  const doesNameMatch = wrongName === undefined;
+  if (doesNameMatch || certificate === undefined) return settings;
+  const name = validName(certificate);
+  if (name === undefined) return settings;
+  // A trusted self-signed certificate belongs to one server, so its name can be adopted safely (a wildcard becomes `node`).
+  // An authority signs for many servers, so in that case the user must confirm the name.
   if (chain.length === 1 && isSelfSigned(certificate)) return { tls: { ...tls, serverName: name.replace(/^\*/, 'node') } };
   const advice = `Please use that name in the address or, if this is the right server, add serverName: ${name} to its tls in the file.`;
   return { ...settings, problem: `its certificate is for ${name}, not for ${serverName}. ${advice}` };
 }
 
 function whyUntrusted({ chain: [certificate], untrusted }: TlsResponse, hasCaFiles: boolean): string {
-  const again = 'and run init again with --force';
-  if (untrusted === 'CERT_HAS_EXPIRED') return `its certificate has expired. Please have it replaced, ${again}.`;
+  const rerunAdvice = 'and run init again with --force';
+  if (untrusted === 'CERT_HAS_EXPIRED') return `its certificate has expired. Please have it replaced, ${rerunAdvice}.`;
   if (certificate !== undefined && isSelfSigned(certificate)) {
     const why = hasCaFiles ? 'no file of --ca makes its self-signed certificate trusted' : 'its certificate is self-signed';
-    return `${why}. Please copy it from the server (AISBF keeps it in ~/.aisbf/ssl/cert.pem), ${again} --ca FILE..., one file for each certificate.`;
+    return `${why}. Please copy it from the server (AISBF keeps it in ~/.aisbf/ssl/cert.pem), ${rerunAdvice} --ca FILE..., one file for each certificate.`;
   }
-  return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${again} --ca FILE.`;
+  return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${rerunAdvice} --ca FILE.`;
 }
 
 /** Finds the TLS settings under which an address is trusted. It tries each file of `--ca`, then the authorities of this machine. */
 export async function findTrust(handshake: Handshake, caFiles: readonly string[]): Promise<Trust> {
   let response: TlsResponse | undefined;
-  for (const tls of [...caFiles.map((ca) => ({ ca })), {}]) {
+  const systemAuthorities: TlsAnswer = {};
+  for (const tls of [...caFiles.map((ca) => ({ ca })), systemAuthorities]) {
     response = await handshake(tls);
     if (response === undefined) break;
     if (response.untrusted === undefined) return withServerName(tls, response);

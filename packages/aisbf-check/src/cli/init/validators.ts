@@ -8,7 +8,10 @@ export type Validator = (text: string) => string | undefined;
 export function urlProblem(text: string): string | undefined {
   const input = text.trim();
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(input)?.[1];
-  if (scheme === undefined) return `${input} has no scheme. Write http://${/^[\w.-]+(:\d+)?$/.test(input) ? input : 'HOST:PORT'}.`;
+  if (scheme === undefined) {
+    const looksLikeHost = /^[\w.-]+(:\d+)?$/.test(input);
+    return `${input} has no scheme. Write http://${looksLikeHost ? input : 'HOST:PORT'}.`;
+  }
   if (!/^https?$/i.test(scheme)) return `the scheme must be http or https, not ${scheme}.`;
   const port = /^[^/]*\/\/[^/]*:(\d+)(\/|$)/.exec(input)?.[1];
   if (port !== undefined && Number(port) > 65_535) return `the port ${port} is above 65535.`;
@@ -27,9 +30,10 @@ export function nodesProblem(text: string): string | undefined {
     const problem = urlProblem(url);
     if (problem !== undefined) return problem;
   }
-  const duplicate = nodes.find(({ url }, index) => nodes.findIndex((other) => new URL(other.url).href === new URL(url).href) < index);
+  const normalisedUrls = nodes.map(({ url }) => new URL(url).href);
+  const duplicate = nodes.find(({ url }, index) => normalisedUrls.indexOf(new URL(url).href) < index);
   if (duplicate !== undefined) return `${duplicate.url} appears twice: each node needs an address of its own.`;
-  return idsProblem(nodes.flatMap(({ id }) => (id === undefined ? [] : [id])));
+  return idsProblem(nodes.map(({ id }) => id).filter((id) => id !== undefined));
 }
 
 /** Accepts distinct, well-formed node ids. */

@@ -32,13 +32,16 @@ export async function assertCanCreate(path: string, force: boolean, { cwd }: Io)
 }
 
 /**
- * Validates and writes the cluster file of `init`, with a first spec beside it.
+ * Validates and writes the cluster file of `init`, with a first spec (an example test) beside it.
  * @throws {ClusterFileError} if the file would be invalid; nothing is written then
  * @throws {UsageError} if it cannot be written
  */
 export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
   const specsFolder = await specsFolderFor(path);
-  const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster'), specsFolder));
+  const schemaPath = schemaFrom(dirname(path), 'cluster');
+  // `runnable` adds `npx` to the commands in the file's comments if the user needs it.
+  const text = runnable(clusterText(answers, schemaPath, specsFolder));
+  // Parsing throws if the text is invalid.
   parseDraft(text, answers, io.env, path);
   if (specsFolder !== undefined) await writeFirstSpec(join(dirname(path), specsFolder), answers, io);
   try {

@@ -12,12 +12,18 @@ import type { InitAnswers } from './answers.js';
 import { callerOf } from './cluster-text.js';
 import { schemaFrom } from './schema-path.js';
 
-/** A project may use `specs/` for something else, such as an OpenAPI document. */
+/** The candidate folders for specs (user-written tests), in order. A project may already use `specs/`, such as for an OpenAPI document. */
 const FOLDERS = ['specs/', 'aisbf-specs/'];
 
+/** Lists the files in a folder that a run would load as specs. */
+const specCandidatesIn = (folder: string): readonly string[] => filesOfEntry('.', folder);
+
+/** Returns true if the folder does not exist yet, or all its candidate files are specs. */
 async function holdsOnlySpecs(folder: string): Promise<boolean> {
   if (!existsSync(folder)) return true;
-  return statSync(folder).isDirectory() && (await Promise.all(filesOfEntry('.', folder).map(looksLikeSpecFile))).every(Boolean);
+  if (!statSync(folder).isDirectory()) return false;
+  const isSpecByFile = await Promise.all(specCandidatesIn(folder).map(looksLikeSpecFile));
+  return isSpecByFile.every(Boolean);
 }
 
 /** Chooses the specs folder for a new cluster file. Returns undefined if no folder is free, or the file is a device such as /dev/stdout. */
@@ -27,7 +33,7 @@ export async function specsFolderFor(clusterFile: string): Promise<string | unde
   return undefined;
 }
 
-/** The one active spec only reads, and needs no token, so it passes on every healthy cluster. */
+/** Renders the example spec file. Its only active spec reads without a token, so it passes on every healthy cluster. */
 function firstSpecText(answers: InitAnswers, schema: string): string {
   const [model = 'autoselect:chat-default'] = answers.routes;
   return `# yaml-language-server: $schema=${schema}
@@ -46,7 +52,7 @@ function firstSpecText(answers: InitAnswers, schema: string): string {
 
 /** Writes a first spec into the folder, unless it has specs already. @throws {UsageError} */
 export async function writeFirstSpec(folder: string, answers: InitAnswers, io: Io): Promise<void> {
-  if (filesOfEntry('.', folder).length > 0) return;
+  if (specCandidatesIn(folder).length > 0) return;
   const path = join(folder, 'cluster.yaml');
   try {
     await mkdir(folder, { recursive: true });

@@ -10,46 +10,48 @@ const CONFIG = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
   ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
 );
+/** A configuration that begins with this line was written by `init`. */
 const FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
 const SPENDS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
 
-/** Returns true if the project has a Vitest or Vite configuration that `init` did not write. A new one would replace it or hide it. */
-const hasOtherConfig = (cwd: string): boolean =>
-  CONFIG_NAMES.filter((name) => existsSync(join(cwd, name))).some(
-    (name) => name !== CONFIG || !readFileSync(join(cwd, name), 'utf8').startsWith(FIRST_LINE),
-  );
+/** Returns true if the project has a Vitest or Vite configuration that `init` did not write. `init` must not replace or shadow such a file. */
+function hasOtherConfig(cwd: string): boolean {
+  const isWrittenByInit = (name: string): boolean => name === CONFIG && readFileSync(join(cwd, name), 'utf8').startsWith(FIRST_LINE);
+  const existingNames = CONFIG_NAMES.filter((name) => existsSync(join(cwd, name)));
+  return !existingNames.every(isWrittenByInit);
+}
 
 /** Returns the file that makes Vitest run the specs: a configuration with the plugin, or a test file if a configuration already exists. */
 export const suitePath = (clusterFile: string, cwd: string): string =>
   hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, CONFIG);
 
-const configText = (cluster: string): string => `${FIRST_LINE}
+const configText = (clusterOption: string): string => `${FIRST_LINE}
 import { defineConfig } from 'vitest/config';
 
 // Each spec file is a test file. The built-in checks run beside the specs, so that a finding can name the cause of a failure.
 ${SPENDS_HINT}
-export default defineConfig({ plugins: [aisbfCheck({ ${cluster}checks: 'all' })] });
+export default defineConfig({ plugins: [aisbfCheck({ ${clusterOption}checks: 'all' })] });
 `;
 
-const testText = (cluster: string): string => `import { clusterTests } from 'aisbf-check/vitest';
+const testText = (clusterOption: string): string => `import { clusterTests } from 'aisbf-check/vitest';
 
 ${SPENDS_HINT}
-await clusterTests({ ${cluster}names: 'sentence' });
+await clusterTests({ ${clusterOption}names: 'sentence' });
 `;
 
 /**
- * Writes the file for `init --suite`, which runs the cluster's specs as Vitest tests. The suite only reads until its owner allows more.
+ * Writes the file for `init --suite`, which runs the cluster's specs (tests written in YAML) with Vitest. By default they only read.
  * @throws {UsageError} if the file cannot be written
  */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
   // The default file is not named, so that a lab can substitute its own cluster file.
-  const cluster = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
+  const clusterOption = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
   const path = suitePath(clusterFile, io.cwd);
   const isConfig = path.endsWith(CONFIG);
   const name = shortPath(path, io.cwd);
   try {
-    await writeFile(path, isConfig ? configText(cluster) : testText(cluster));
+    await writeFile(path, isConfig ? configText(clusterOption) : testText(clusterOption));
   } catch (cause) {
     throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }

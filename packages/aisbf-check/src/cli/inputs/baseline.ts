@@ -16,23 +16,27 @@ const LAST_GREEN = 'last-green';
 /** The search for the last green run evaluates at most this many records. */
 const MAX_SEARCHED_RUNS = 50;
 
-/** The run that will be compared with the baseline. */
+/** The current run, which will be compared with the baseline: an earlier run whose findings are already known. */
 export interface BaselineSubject {
   readonly cluster: Cluster;
   /** The checks that evaluate both this run and the baseline. */
   readonly checks: readonly Check[];
   /** All checks of the cluster, including those that this run skips. */
   readonly known: readonly Check[];
+  /** The options that limit this run to a part of the cluster, such as `--node` or `--shard`. */
   readonly narrowedTo: Narrowed;
 }
 
+/** Evaluates a stored run with the waivers (tolerated findings) that were valid on the day of that run. */
 const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
+/** Finds the newest run that exited 0 and covered either the whole cluster or the same part as the current run. */
 async function findLastGreenRun({ cluster, checks, known, narrowedTo }: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
   // A run with fewer `--allow` permissions tested less, so it is used only if there is no other.
   const hadSamePermissions = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((effect) => start.cluster.allow.includes(effect));
+  // A scope is a text that describes which part of the cluster a run covered.
   const scope = scopeOf(narrowedTo, known);
   const runs = (await runsIn(RECORDS_FOLDER, io.cwd)).filter((run) => isRunOf(cluster, run));
   const [preferred, others] = partition(runs, hadSamePermissions);

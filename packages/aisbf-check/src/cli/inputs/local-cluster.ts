@@ -18,15 +18,19 @@ import type { Io } from '../process/io.js';
 export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<ClusterPlaces | undefined> {
   try {
     const file = await findClusterFile({ option, env, cwd });
+    // An address may refer to environment variables. No file is read for it, so `readFile` is a stub.
     const sources = { env, folder: dirname(file), readFile: () => '' };
     const url = z.string().transform((rawUrl) => {
       const resolved = resolveHttpUrl(rawUrl, sources);
       return resolved.ok ? resolved.value : rawUrl;
     });
     const target = z.object({ url, host: z.string().exactOptional() });
+    // `entry` is the load balancer.
     const schema = z.object({ name: z.string(), entry: target.exactOptional(), nodes: z.array(target.extend({ id: z.string() })) });
-    const value = expandShortForms(readYaml(await readConfigurationText(file)).value ?? {});
-    return valueLimitProblem(value) === undefined ? schema.safeParse(value).data : undefined;
+    const yaml = readYaml(await readConfigurationText(file));
+    const value = expandShortForms(yaml.value ?? {});
+    const exceedsLimits = valueLimitProblem(value) !== undefined;
+    return exceedsLimits ? undefined : schema.safeParse(value).data;
   } catch {
     // Commands that need the file report its errors themselves.
     return undefined;

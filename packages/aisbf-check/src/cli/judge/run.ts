@@ -15,7 +15,7 @@ export interface JudgeOptions extends ReportOptions {
   readonly cluster?: string;
 }
 
-/** Evaluates a stored run record with the current checks and rules. Waivers expire by today's date. */
+/** Runs `judge`, which evaluates a stored run again with the current checks. Waivers (tolerated findings) must still be valid today. */
 export async function runJudge(path: string, options: JudgeOptions, io: Io): Promise<void> {
   await judgeAndReport(await readNamedRecord(path, io.cwd), path, options, io);
 }
@@ -25,8 +25,10 @@ export async function runJudge(path: string, options: JudgeOptions, io: Io): Pro
  * @param path the file of the record, or undefined if it is not saved
  */
 export async function judgeAndReport(record: RunRecord, path: string | undefined, options: JudgeOptions, io: Io): Promise<void> {
-  const outputs = await outputsOf(options, ['text'], io.cwd);
+  const defaultFormats = ['text'] as const;
+  const outputs = await outputsOf(options, defaultFormats, io.cwd);
   await checkOutputs(outputs);
+  // These are the built-in checks, and the custom checks beside the cluster file.
   const checks = await checksHere(options.cluster, io);
   const missing = record.started.checks.filter(({ id }) => !checks.some((check) => check.id === id)).map(({ id }) => id);
   if (missing.length > 0) {
@@ -41,14 +43,16 @@ export async function judgeAndReport(record: RunRecord, path: string | undefined
     io,
   );
   const run = assess(record, checks, { now: io.now(), recordPath: path, failOn: options.failOn, baseline });
+  // `withChanges` adds to each finding what has changed since the last successful run.
   const assessment = run.document.findings.length === 0 ? run : await withChanges(run, checks, io);
-  const all = options.all ?? false;
+  const all = options.all ?? false; // `--all` selects the long form of the reports.
   await writeFiles(outputs, assessment, { all }, io);
   if (outputs.allure !== undefined) {
     const { writeAllureResults } = await import('../output/allure-results.js');
     await writeAllureResults(outputs.allure, assessment, checks);
   }
   await printReports(outputs, assessment, all, io);
+  // `putReports` uploads to the URLs that `--report` names, and `sendReports` delivers to services such as an OTLP collector.
   await putReports(outputs, assessment, { all }, io);
   await sendReports(outputs, assessment, io);
   io.end(assessment.document.exitCode);

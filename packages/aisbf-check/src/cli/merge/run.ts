@@ -19,6 +19,7 @@ export interface MergeOptions extends JudgeOptions {
 
 function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
   try {
+    // This throws `RecordTooLarge` if there is not enough memory to evaluate all records.
     checkHeapToJudge(records);
     return mergeRecords(records);
   } catch (error) {

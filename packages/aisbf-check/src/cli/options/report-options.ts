@@ -22,18 +22,21 @@ export interface ReportOptions {
   readonly report?: readonly ReportRequest[];
   readonly json?: true;
   readonly output?: 'short' | 'full';
+  /** The file for a Markdown report. */
   readonly junit?: string;
   readonly summary?: string;
   readonly allure?: string;
   readonly timing?: true;
+  /** Selects the long form of the reports. */
   readonly all?: true;
   readonly failOn: 'error' | 'warning';
   readonly baseline?: string;
 }
 
+/** Parses `FORMAT` or `FORMAT=TARGET`. */
 function parseReportRequest(word: string): ReportRequest {
   const [name = '', ...rest] = word.split('=');
-  const format = outputFormats.find((one) => one === name);
+  const format = outputFormats.find((known) => known === name);
   if (format === undefined)
     throw new InvalidArgumentError(
       `There is no format '${name}'${didYouMean(name, outputFormats)}; choose from ${outputFormats.join(', ')}.`,
@@ -56,14 +59,17 @@ const parseReportList = (value: string, before: readonly ReportRequest[] = []): 
     .map(parseReportRequest),
 ];
 
+const STDOUT = '-';
+
+/** Returns the report that an option such as `--junit` requests, or none if the option is absent and so gives no target. */
 const shortForm = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
   target === undefined ? [] : [{ format, target, option }];
 
 /** Returns all requested reports. Options such as `--json` and `--junit` are short forms of `--report`. */
 export function requestedReports({ report = [], json, output, junit, summary, allure, timing }: ReportOptions): readonly ReportRequest[] {
   return [
-    ...shortForm('json', json && '-', '--report json=FILE'),
-    ...shortForm(output === 'short' ? 'short' : 'text', output && '-', '--report text=FILE'),
+    ...shortForm('json', json ? STDOUT : undefined, '--report json=FILE'),
+    ...shortForm(output === 'short' ? 'short' : 'text', output ? STDOUT : undefined, '--report text=FILE'),
     ...shortForm('junit', junit, '--junit FILE'),
     ...shortForm('markdown', summary, '--summary FILE'),
     ...shortForm('allure', allure, '--allure DIR'),

@@ -11,6 +11,7 @@ import { proxyOption } from './proxy-option.js';
 import { type ReportOptions, withReportOptions } from './report-options.js';
 import { parseDuration } from './timeout.js';
 
+/** The side effects that `--allow` can permit. `ALLOW_HELP` explains each one. */
 const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly Allowance[];
 
 const ALLOW_HELP = [
@@ -36,10 +37,14 @@ export interface RunCommandOptions extends ReportOptions {
   readonly record?: string;
   /** The cluster file or run record that `gate` compares the cluster with. */
   readonly against?: string;
+  /** The name of the location that the probes are sent from. */
   readonly vantage?: string;
   readonly shard?: ShardOf;
+  /** Ends the run at the first finding that fails it. */
   readonly first?: boolean | undefined;
+  /** Prints the test cases and their cost, and sends nothing. */
   readonly plan?: true;
+  /** Whether requests are repeated to choose between several explanations of a failure. */
   readonly disambiguate?: boolean;
   /** The time limit of the run, in milliseconds. */
   readonly timeout?: number;
@@ -51,7 +56,7 @@ export const list = (value: string, before: readonly string[] = []): readonly st
   ...value.split(',').filter((word) => word !== ''),
 ];
 
-/** The name of a spec may contain commas, so each use of the option gives one value. */
+/** Collects one value for each use of an option. `--spec` needs this, because the name of a spec (a user-written test) may contain commas. */
 const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 /** Parses the value of `--allow`, a comma-separated list of permitted side effects, and appends it to the earlier values. */
@@ -66,9 +71,9 @@ export function allowances(value: string, before: readonly Allowance[] = []): re
 }
 
 function parseShard(value: string): ShardOf {
-  const [, index = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(value)?.map(Number) ?? [];
-  if (index < 1 || index > of) throw new InvalidArgumentError(`'${value}' is not a valid shard: write 1/3, 2/3, 3/3.`);
-  return { index, of };
+  const [, index = 0, shardCount = 0] = /^(\d+)\/(\d+)$/.exec(value)?.map(Number) ?? [];
+  if (index < 1 || index > shardCount) throw new InvalidArgumentError(`'${value}' is not a valid shard: write 1/3, 2/3, 3/3.`);
+  return { index, of: shardCount };
 }
 
 function parseVantageName(value: string): string {
@@ -113,7 +118,7 @@ export function withRunOptions(command: Command): Command {
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)');
 }
 
-/** Lets a command take the cluster file as an argument, as `init` does. Its action finds it as the option `cluster`. */
+/** Lets a command take the cluster file as a positional argument. The argument is copied into the option `cluster` before the action runs. */
 export const withClusterArgument = (command: Command): Command =>
   command.argument('[file]', 'cluster file, the same as --cluster').hook('preAction', () => {
     const [file] = command.args;

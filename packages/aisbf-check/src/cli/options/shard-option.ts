@@ -16,15 +16,16 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
     throw new UsageError(
       'Failed to run a shard: --seed is missing. Please give all shards of a run the same seed, such as --seed "$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT".',
     );
-  const maxShards = Math.min(
-    ...possibleContracts(cluster).map((contract) => {
-      const ctx = { cluster, contract, seed };
-      const plan = planRun(selected.checks, ctx, selectionOf(selected), () => undefined);
-      return mostShards(ctx, plan);
-    }),
-  );
-  if (shard.of > maxShards)
+  // The API that the nodes offer (their contract) may not be known yet, so the number of shards must suit every possible one.
+  const maxShardsByContract = possibleContracts(cluster).map((contract) => {
+    const ctx = { cluster, contract, seed };
+    const plan = planRun(selected.checks, ctx, selectionOf(selected), () => undefined);
+    return mostShards(ctx, plan);
+  });
+  const maxShards = Math.min(...maxShardsByContract);
+  const { of: shardCount } = shard;
+  if (shardCount > maxShards)
     throw new UsageError(
-      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
+      `Failed to run shard ${shard.index} of ${shardCount}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
     );
 }

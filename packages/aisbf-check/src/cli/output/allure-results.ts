@@ -23,7 +23,8 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
     return { name, type, source };
   };
   try {
-    for (const testCase of assessment.view.cells) {
+    const { cells: testCases } = assessment.view;
+    for (const testCase of testCases) {
       const allureFields = allureCase(testCase, input);
       if (allureFields === undefined) continue;
       const { status, message, trace, flaky, ...otherFields } = allureFields;
@@ -34,6 +35,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
         fullName: allureFields.testCaseId,
         status,
         statusDetails: { ...omitUndefined({ message, trace }), flaky },
+        // Allure ignores excluded parameters when it matches a test with its history.
         parameters: allureFields.parameters.map((parameter) => ({ ...parameter, excluded: true })),
         attachments: allureAttachments(testCase, input).map(writeAttachment),
       });

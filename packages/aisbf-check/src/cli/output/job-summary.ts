@@ -7,14 +7,19 @@ import { loadReporter } from '../../report/registry.js';
 import type { Io } from '../process/io.js';
 import { fileOf, type Outputs } from './outputs.js';
 
-/** Appends the report to the GitHub job summary, unless an option already writes that file. It is automatic, so a failure only warns. */
+/**
+ * Appends the Markdown report to the GitHub job summary, unless an option already writes to that file.
+ * The user did not ask for this output, so a failure only prints a warning.
+ */
 export async function writeJobSummary({ reports }: Outputs, assessment: Assessment, { env, cwd, stderr }: Io): Promise<void> {
   const summaryPath = env['GITHUB_STEP_SUMMARY'];
   if (!summaryPath) return;
   const file = resolve(cwd, summaryPath);
   if (reports.some((output) => fileOf(output) === file)) return;
-  const text = await (await loadReporter('markdown')).render(assessment, { color: false, all: false });
+  const reporter = await loadReporter('markdown');
+  const text = await reporter.render(assessment, { color: false, all: false });
   try {
+    // `runnable` adds `npx` to the commands in the report if the user needs it.
     await appendFile(file, runnable(text));
   } catch (cause) {
     stderr.write(`Failed to write the job summary: ${messageOf(cause)}. Please make the file writable, or unset GITHUB_STEP_SUMMARY.\n`);

@@ -7,7 +7,7 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { isAddress, shownAddress } from './report-address.js';
 
-/** Allure builds one report from each folder in `reports/allure-results`. */
+/** The default folder for Allure results. It is a subfolder, because each folder in `reports/allure-results` becomes a report of its own. */
 const ALLURE_FOLDER = 'reports/allure-results/gate';
 
 /** One report and its destination. A file is given by its absolute path. */
@@ -34,11 +34,15 @@ export const urlOf = ({ to }: Output): string | undefined => (typeof to === 'obj
 /** Returns true if stdout carries JSON, so that a program probably reads it. */
 export const printsJson = ({ reports }: Outputs): boolean => reports.some(({ reporter, to }) => reporter.id === 'json' && to === 'stdout');
 
-/** In GitHub Actions, where GITHUB_ACTIONS is `true`, the findings are shown as annotations of the job. */
+/** Returns the `github` format when running in GitHub Actions, where it shows the findings as job annotations. Otherwise returns none. */
 export const annotationsIn = (env: Io['env']): readonly ReportFormat[] => (env['GITHUB_ACTIONS'] === 'true' ? ['github'] : []);
 
-const destinationOf = (target: string): Destination => (target === '-' ? 'stdout' : isAddress(target) ? { url: target } : { file: target });
+function destinationOf(target: string): Destination {
+  if (target === '-') return 'stdout';
+  return isAddress(target) ? { url: target } : { file: target };
+}
 
+/** Loads the reporter of a format, and resolves its destination: the requested one, or the reporter's default. */
 async function outputOf(format: ReportFormat, { target, option }: Omit<ReportRequest, 'format'>, cwd: string): Promise<Output> {
   const reporter = await loadReporter(format);
   const to = target === undefined ? reporter.writesTo : destinationOf(target);
@@ -50,6 +54,12 @@ const conflictError = (what: string, where: string, option: string): UsageError 
     `Failed to write ${what} to ${where}: only one report can go there. Please name another destination for the other (${option}).`,
   );
 
+/** Names a destination in an error message. */
+function describeDestination(destination: string): string {
+  if (destination === 'stdout') return 'standard output';
+  return isAddress(destination) ? shownAddress(destination) : destination;
+}
+
 function assertDistinctDestinations(outputs: readonly Output[]): void {
   const taken = new Map<string, Output>();
   for (const output of outputs) {
@@ -59,8 +69,7 @@ function assertDistinctDestinations(outputs: readonly Output[]): void {
     const other = taken.get(destination);
     if (other !== undefined && destination !== devNull) {
       const what = `the ${other.reporter.title} and the ${output.reporter.title}`;
-      const where = destination === 'stdout' ? 'standard output' : isAddress(destination) ? shownAddress(destination) : destination;
-      throw conflictError(what, where, `--report ${output.reporter.id}=FILE`);
+      throw conflictError(what, describeDestination(destination), `--report ${output.reporter.id}=FILE`);
     }
     taken.set(destination, output);
   }
@@ -81,13 +90,15 @@ function allureFolder(requests: readonly ReportRequest[], cwd: string): string |
 export async function outputsOf(options: ReportOptions, defaultFormats: readonly ReportFormat[], cwd: string): Promise<Outputs> {
   const requests = requestedReports(options);
   const allure = allureFolder(requests, cwd);
+  // Allure writes a folder and has no reporter, so it is left out here.
   const requested = await Promise.all(
     requests.flatMap(({ format, ...request }) => (format === 'allure' ? [] : [outputOf(format, request, cwd)])),
   );
   const remainingFormats = defaultFormats.filter((format) => !requested.some(({ reporter }) => reporter.id === format));
   const defaults = await Promise.all(remainingFormats.map((format) => outputOf(format, { option: `--report ${format}=FILE` }, cwd)));
   const isStdoutTaken = requested.some(({ to }) => to === 'stdout');
-  const reports = [...requested, ...defaults.filter(({ to }) => to !== 'stdout' || !isStdoutTaken)];
+  const remainingDefaults = isStdoutTaken ? defaults.filter(({ to }) => to !== 'stdout') : defaults;
+  const reports = [...requested, ...remainingDefaults];
   assertDistinctDestinations(reports);
   return allure === undefined ? { reports } : { reports, allure };
 }

@@ -6,7 +6,7 @@ import type { Io } from '../process/io.js';
 import { type Outputs, urlOf } from './outputs.js';
 import { shownAddress } from './report-address.js';
 
-/** All other formats are sent as plain text. */
+/** The media types by report format. Formats that are not listed are sent as plain text. */
 const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', json: 'application/json', junit: 'application/xml' };
 
 /**
@@ -22,11 +22,12 @@ export async function putReports(
   const deliveries = reports.map(async (output) => {
     const address = urlOf(output);
     if (address === undefined) return;
-    // Most runs send no report, and start sooner without Node's HTTP client.
+    // The HTTP client is loaded only here, because most runs send no report and start sooner without it.
     const { causeAndAdvice, sendRequest, startTimeLimit, withRetries } = await import('../../report/outbound/index.js');
     const { reporter } = output;
     const { id, title } = reporter;
     const headers = { 'content-type': `${CONTENT_TYPES[id] ?? 'text/plain'}; charset=utf-8` };
+    // `runnable` adds `npx` to the commands in the report if the user needs it.
     const body = runnable(await reporter.render(assessment, { color: false, ...context }));
     const limit = startTimeLimit();
     try {

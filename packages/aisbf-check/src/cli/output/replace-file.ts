@@ -20,7 +20,8 @@ export async function replaceFile(path: string, text: string): Promise<void> {
     await rename(temporary, path);
   } catch (error) {
     if (existsSync(temporary)) await rm(temporary);
-    if (!(error instanceof Error && 'code' in error && IN_PLACE_ERROR_CODES.includes(error.code))) throw error;
+    const canWriteInPlace = error instanceof Error && 'code' in error && IN_PLACE_ERROR_CODES.includes(error.code);
+    if (!canWriteInPlace) throw error;
     await writeFile(path, text);
   }
 }

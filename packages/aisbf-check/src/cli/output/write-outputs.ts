@@ -13,9 +13,10 @@ import { replaceFile } from './replace-file.js';
 import { shortPath } from './short-path.js';
 import { checkWritable } from './writable.js';
 
-/** This variable names the job summary. Other commands of the GitHub step write to it too, so it is appended to and not replaced. */
+/** This variable holds the path of GitHub's job summary. Other commands write to that file too, so reports are appended to it. */
 const JOB_SUMMARY_VARIABLE = 'GITHUB_STEP_SUMMARY';
 
+/** In GitHub Actions, returns the working directory relative to the repository root. Elsewhere, returns undefined. */
 const folderInRepository = ({ cwd, env }: Io): string | undefined =>
   env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
 
@@ -44,10 +45,12 @@ export async function writeFiles(
     const file = fileOf(output);
     if (file === undefined) continue;
     const { reporter, option } = output;
+    // `runnable` adds `npx` to the commands in the report if the user needs it.
     const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
     try {
       makeFolder(dirname(file));
-      await (file === summary ? appendFile : replaceFile)(file, text);
+      const write = file === summary ? appendFile : replaceFile;
+      await write(file, text);
     } catch (cause) {
       const why = messageOf(cause);
       throw new OutputError(`Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`, {
@@ -57,7 +60,7 @@ export async function writeFiles(
   }
 }
 
-/** Prints the reports that go to stderr and stdout. */
+/** Prints the reports that go to stderr and stdout. `all` selects their long form. */
 export async function printReports({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
   const context = { all, folderInRepository: folderInRepository(io) };
   for (const { reporter, to } of reports) {
@@ -66,10 +69,12 @@ export async function printReports({ reports }: Outputs, assessment: Assessment,
   }
 }
 
-/** Sends the reports whose destination is a service. A failure is reported on stderr and does not change the result of the run. */
+/** Sends the reports that go to a service, such as an OTLP collector. The outcome is printed on stderr, and never fails the run. */
 export async function sendReports({ reports }: Outputs, assessment: Assessment, io: Io): Promise<void> {
   for (const { reporter, to } of reports) {
-    if (to === 'service' && reporter.send !== undefined) io.stderr.write(`${await reporter.send(assessment).catch(messageOf)}\n`);
+    if (to !== 'service' || reporter.send === undefined) continue;
+    const outcomeMessage = await reporter.send(assessment).catch(messageOf);
+    io.stderr.write(`${outcomeMessage}\n`);
   }
 }
 

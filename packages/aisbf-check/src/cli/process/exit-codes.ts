@@ -1,4 +1,4 @@
-/** The exit codes other than those of a result (0 passed, 1 failed, 2 inconclusive). The numbers come from sysexits.h. */
+/** The exit codes for success and for errors of the tool itself, from sysexits.h. A run also exits 1 (failed) or 2 (inconclusive). */
 export const EXIT = { ok: 0, usage: 64, crash: 70, output: 73, configuration: 78 } as const;
 
 /** An output file cannot be written. The command exits 73, as it does when stdout cannot be written. */

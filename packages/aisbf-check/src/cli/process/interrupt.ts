@@ -3,13 +3,14 @@ import type { ProgressStream } from '../../report/progress.js';
 import { LeftoverReporter } from '../../run/leftover-reporter.js';
 import { listenForSignals } from '../../run/signals.js';
 
+/** The shell's conventional exit code for a process that Ctrl-C ended. */
 const EXIT_FORCED = 130;
 
 /** Handles Ctrl-C during a run. Disposing it prints the test data that could not be cleaned up, and stops listening for signals. */
 export interface Interrupt extends Disposable {
   /** Aborts at the first SIGINT, SIGTERM or SIGHUP. */
   readonly signal: AbortSignal;
-  /** Pass it to `runChecks`, so that test data which stays in the cluster is printed, also if the exit is forced. */
+  /** Tracks the test data that a run creates and removes. Pass it to `runChecks`, so that leftovers are printed even after a forced exit. */
   readonly onTestData: (event: TestDataEvent) => void;
   /** Prints the test data that earlier runs left in the cluster. Call it only between runs. */
   reportLeftovers(): void;

@@ -3,7 +3,7 @@ import type { ModelRef } from '../../../contracts/contract.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Caller, Traffic, Usage } from './read-traffic.js';
 
-/** A route with real traffic. */
+/** A route with real traffic. A route is what a client names as its model: a provider, or a group of models (rotation or autoselect). */
 export interface CalledRoute {
   readonly model: ModelRef;
   /** The user who owns the route. A global route has no owner. */
@@ -13,6 +13,7 @@ export interface CalledRoute {
   readonly calls: number;
 }
 
+/** Returns the caller's own rotation with this id if there is one, otherwise the global rotation. */
 const rotationOf = (id: string, caller: Caller | undefined): ModelRef => ({
   kind: caller?.rotations.includes(id) ? 'user-rotation' : 'rotation',
   id,
@@ -26,16 +27,16 @@ function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage,
   return { kind: 'provider', id: provider_id, model: model_name };
 }
 
-/** A node writes such a row to test its database after an insert has failed. */
+/** Returns true for a dummy row, which a node writes to test its database after an insert has failed. */
 const isTestInsert = ({ provider_id, model_name }: Usage): boolean => model_name === 'test' && provider_id.startsWith('test-');
 
 /**
  * Returns the routes that clients called according to AISBF's `token_usage` table, the busiest first.
- * @param testUser the dedicated test user, whose calls are those of this tool
+ * @param testUser the user that is reserved for this tool; that user's calls are ignored
  */
 export function calledRoutes({ usage, callers }: Traffic, testUser: string | undefined): readonly CalledRoute[] {
   const routes = new Map<string, { model: ModelRef; owner?: string; usernames: string[]; calls: number }>();
-  const count = (model: ModelRef, caller: Caller | undefined, calls: number): void => {
+  const addCalls = (model: ModelRef, caller: Caller | undefined, calls: number): void => {
     const owner = model.kind.startsWith('user-') ? caller?.username : undefined;
     const key = JSON.stringify([modelName(model), owner]);
     const route = routes.get(key) ?? { model, ...omitUndefined({ owner }), usernames: [], calls: 0 };
@@ -45,12 +46,14 @@ export function calledRoutes({ usage, callers }: Traffic, testUser: string | und
   };
   for (const row of usage) {
     const caller = row.user_id === null ? undefined : callers.get(row.user_id);
-    // Without the user's name, a row could be the test user's, or belong to a route that was deleted with its user.
+    // Rows of unknown users are skipped. Such a row could be the test user's, or belong to a route that was deleted with its user.
     const isUnknownUser = row.user_id !== null && caller === undefined;
-    if (isUnknownUser || isTestInsert(row) || (caller !== undefined && caller.username === testUser)) continue;
-    count(routeOf(row, caller), caller, row.calls);
-    // An autoselect writes a row that names the chosen rotation as its model. That rotation writes a row too, although no client called it.
-    if (row.autoselect_id && row.provider_id === 'autoselect') count(rotationOf(row.model_name, caller), caller, -row.calls);
+    const isTestUser = caller !== undefined && caller.username === testUser;
+    if (isUnknownUser || isTestUser || isTestInsert(row)) continue;
+    addCalls(routeOf(row, caller), caller, row.calls);
+    // When an autoselect chooses a rotation, both write a row. No client called that rotation, so its calls are subtracted again.
+    const choseRotation = Boolean(row.autoselect_id) && row.provider_id === 'autoselect';
+    if (choseRotation) addCalls(rotationOf(row.model_name, caller), caller, -row.calls);
   }
   return [...routes.values()].filter(({ calls }) => calls > 0).sort((a, b) => b.calls - a.calls);
 }

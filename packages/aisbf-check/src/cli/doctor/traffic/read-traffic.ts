@@ -6,10 +6,16 @@ import type { Observation, Row } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
+// Reads from MySQL which models the applications have called recently. The functions are generators: `yield* observe(request)` has the
+// runner send the request, and evaluates to the observation with its outcome.
+
+/** Only this many of the newest rows are read, and of those only the ones from the last `MAX_AGE_DAYS` days. */
 export const MAX_USAGE_ROWS = 50_000;
 export const MAX_AGE_DAYS = 7;
+/** Only this many of the busiest combinations of user and route are returned. */
 const MAX_GROUPS = 2_000;
 
+/** Builds a read-only query. `factors` would name the node or route under test, and these queries have none. */
 const select = (name: string, sql: string, params: readonly number[] = []): SqlRequest => ({
   kind: 'sql',
   key: `doctor/traffic/${name}`,
@@ -20,7 +26,7 @@ const select = (name: string, sql: string, params: readonly number[] = []): SqlR
   params,
 });
 
-/** The table's only index is its primary key. A filter on the time alone would read all of it, so the newest rows are taken by id first. */
+/** Counts the recent calls. `token_usage` has no index on the time, so the newest rows are taken by id first to avoid a full scan. */
 export const USAGE_REQUEST = select(
   'usage',
   `SELECT user_id, provider_id, model_name, rotation_id, autoselect_id, COUNT(*) AS calls
@@ -57,10 +63,14 @@ export interface Traffic {
   readonly callers: ReadonlyMap<number, Caller>;
 }
 
-const rowsOf = (observation: Observation | undefined): readonly Row[] =>
-  observation?.outcome.kind === 'answered' && observation.outcome.answer.kind === 'sql' ? observation.outcome.answer.rows : [];
+/** Returns the rows of a query, or none if the query failed. */
+function rowsOf(observation: Observation | undefined): readonly Row[] {
+  const outcome = observation?.outcome;
+  if (outcome?.kind !== 'answered') return [];
+  return outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
+}
 
-/** Reads the names and routes of users. A usage row does not show whether its route is the user's own or a global one with the same id. */
+/** Reads the names and own routes of users. They are needed because a usage row does not show whether its route is a user's or global. */
 function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   if (userIds.length === 0) return new Map();
   const placeholders = userIds.map(() => '?').join(', ');
@@ -74,7 +84,10 @@ function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   ]);
   return new Map(
     rowsOf(users).map(({ id, username }) => {
-      const idsIn = (table: Observation | undefined) => rowsOf(table).flatMap((row) => (row['user_id'] === id ? [String(row['id'])] : []));
+      const idsIn = (table: Observation | undefined) =>
+        rowsOf(table)
+          .filter((row) => row['user_id'] === id)
+          .map((row) => String(row['id']));
       const caller = { providers: idsIn(providers), rotations: idsIn(rotations), autoselects: idsIn(autoselects) };
       return [Number(id), { username: String(username), ...caller }];
     }),
@@ -86,6 +99,10 @@ export function* readTraffic(): Judging<Traffic | ProbeResult> {
   const observation = yield* observe(USAGE_REQUEST);
   const failure = withoutResponse(USAGE_REQUEST, observation.outcome);
   if (failure !== undefined) return failure;
-  const usage = rowsOf(observation).flatMap((row) => usageSchema.safeParse(row).data ?? []);
-  return { usage, callers: yield* readCallers(uniq(usage.flatMap(({ user_id }) => user_id ?? []))) };
+  const usage = rowsOf(observation)
+    .map((row) => usageSchema.safeParse(row).data)
+    .filter((row) => row !== undefined);
+  const userIds = uniq(usage.map(({ user_id }) => user_id).filter((id) => id !== null));
+  const callers = yield* readCallers(userIds);
+  return { usage, callers };
 }

@@ -3,32 +3,42 @@ import { parseModel } from '../../../contracts/model-grammar.js';
 import { plural } from '../../../report/words.js';
 import type { CalledRoute } from './called-routes.js';
 
-/** Quotes text for YAML. Characters that a terminal would hide or act on are escaped too, so that a copy has the same value. */
-const quoted = (text: string): string =>
-  JSON.stringify(text).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?<=##)\[/gu, (character) =>
-    character
-      .split('')
-      .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
-      .join(''),
-  );
+// `doctor` suggests a spec (a user-written test in YAML) for each route that applications call but no spec tests.
+
+/** Matches control and invisible characters, and the `[` of `##[`, which would start a command in a CI log. */
+const UNSAFE_CHARACTER = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?<=##)\[/gu;
+
+/** Writes each UTF-16 code unit of a character as `\uXXXX`. */
+const unicodeEscape = (character: string): string =>
+  character
+    .split('')
+    .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    .join('');
+
+/** Quotes text for YAML. Unsafe characters are escaped, so that the text keeps its value when it is copied from a terminal. */
+const quoted = (text: string): string => JSON.stringify(text).replace(UNSAFE_CHARACTER, unicodeEscape);
 
 const modelText = ({ model }: CalledRoute): string =>
   model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}:${model.id}`;
 
-/** A user who really calls the route is the best identity for its spec. Only global tokens and administrators reach a global route. */
+/** Chooses the identity (a token in the cluster file) that the spec will use. A user who really calls the route is preferred. */
 function identityFor({ owner, usernames }: CalledRoute, cluster: Cluster): Identity | undefined {
+  // Tokens with the scope `mcp` may not send chats.
   const identities = cluster.identities.filter(({ scope }) => scope !== 'mcp');
   const caller = identities.find(({ username }) => username !== undefined && usernames.includes(username));
-  if (caller !== undefined || owner !== undefined) return caller;
+  if (caller !== undefined) return caller;
+  // Only its owner reaches a user's route. Only global tokens and administrators reach a global route.
+  if (owner !== undefined) return undefined;
   return identities.find(({ kind }) => kind === 'global') ?? identities.find(({ role }) => role === 'admin');
 }
 
-/** A spec cannot name a model with white space, and it would read `{{` as the start of a variable. */
+/** Returns true if a spec can name the model: the name must parse, and contain neither invisible characters nor `{{` (a variable). */
 const canBeNamed = (model: string): boolean => parseModel(model) !== undefined && !/\{\{|[\p{Cc}\p{Cf}]/u.test(model);
 
-/** Spec names are limited in length, and a model name may have 510 characters. */
+/** The model is cut to this many characters in a spec's name, because spec names are limited in length. */
 const MAX_MODEL_IN_NAME = 120;
 
+/** Appends ` (2)`, ` (3)`, ... until the name is unique, and adds the result to `taken`. */
 function unusedName(wanted: string, taken: Set<string>): string {
   let name = wanted;
   for (let number = 2; taken.has(name); number += 1) name = `${wanted} (${number})`;
@@ -37,7 +47,7 @@ function unusedName(wanted: string, taken: Set<string>): string {
 }
 
 /**
- * Suggests a one-line YAML spec (a user-written test) for each route.
+ * Returns a one-line YAML spec for each route.
  * A route that no declared identity can call becomes a comment, so that the lines always load.
  */
 export function specLines(routes: readonly CalledRoute[], cluster: Cluster): readonly string[] {

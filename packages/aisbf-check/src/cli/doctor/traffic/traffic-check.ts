@@ -12,6 +12,9 @@ import { MAX_AGE_DAYS, MAX_USAGE_ROWS, readTraffic, USAGE_REQUEST } from './read
 import { specLines } from './spec-lines.js';
 import { uncoveredRoutes } from './uncovered-routes.js';
 
+// `doctor` compares the routes that applications call (AISBF's `token_usage` table) with those that specs (user-written tests) cover.
+
+/** This is both the id of the check and the title of its output line. */
 const TITLE = 'traffic';
 const MAX_LISTED_ROUTES = 50;
 const SAMPLE = `token_usage (last ${MAX_AGE_DAYS} days, at most ${MAX_USAGE_ROWS.toLocaleString('en-US')} rows)`;
@@ -33,21 +36,25 @@ export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
     severity: 'warning',
     layer: 'database',
     version: 1,
+    // The check needs no permission for side effects.
     needs: () => [[]],
     notApplicable: () => (cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+    // The check has a single test case, which `judge` evaluates.
     cells: () => [{ check: TITLE }],
     worstCase: () => ({ requests: 5, completions: 0 }),
     *judge() {
       const traffic = yield* readTraffic();
+      // If the table could not be read, `traffic` is the failed test result.
       if ('status' in traffic) return traffic;
-      const called = calledRoutes(traffic, cluster.identities.find(({ harness }) => harness)?.username);
+      const testUser = cluster.identities.find(({ harness: isTestUser }) => isTestUser);
+      const called = calledRoutes(traffic, testUser?.username);
       const uncovered = uncoveredRoutes(called, cluster);
-      const copy = specLines(uncovered.slice(0, MAX_LISTED_ROUTES), cluster);
-      return pass(summaryOf(called.length, uncovered.length), [USAGE_REQUEST.key], { copy });
+      const suggestedSpecs = specLines(uncovered.slice(0, MAX_LISTED_ROUTES), cluster);
+      return pass(summaryOf(called.length, uncovered.length), [USAGE_REQUEST.key], { copy: suggestedSpecs });
     },
   });
 
-/** Returns the hints of `doctor` about real traffic. None of them is an error, because no check needs `token_usage`. */
+/** Turns the result of the traffic check into an output line. It is never a problem, because reading `token_usage` is optional. */
 export function trafficComplaints(result: TestResult | undefined, { mysql }: Cluster): readonly Complaint[] {
   if (result === undefined) return [];
   if (result.data['class'] === 'store-denied') {

@@ -5,48 +5,55 @@ import { parseModel } from '../../../contracts/model-grammar.js';
 import type { SpecStep } from '../../../model/spec.js';
 import type { CalledRoute } from './called-routes.js';
 
-/** A chat that a spec or a `routes` entry sends. */
+/** A chat that a run sends, either for a spec (a user-written test) or for an item under `routes` in the cluster file. */
 interface TestedChat {
   readonly model: string;
   readonly identities: readonly string[];
 }
 
-/** These paths name the route's kind or provider, so that the `model` of the body is only the rest of the name. */
+/** Matches a path such as `/api/rotations/chat/completions`. Its second segment is a prefix for the `model` in the body. */
 const PATH_WITH_KIND = /^\/api\/(?!v1\/|u\/)([^/]+)\/chat\/completions/;
 
+/** Returns the model that a step sends a chat to, or undefined if the step sends no chat. */
 function modelOf({ action }: SpecStep): string | undefined {
   if (action.kind === 'chat') return action.model;
   if (action.kind !== 'request' || action.body?.kind !== 'json') return undefined;
   const { value } = action.body;
-  const model = typeof value === 'object' && value !== null && 'model' in value ? value['model'] : undefined;
+  const isObject = typeof value === 'object' && value !== null;
+  const model = isObject && 'model' in value ? value['model'] : undefined;
   if (typeof model !== 'string') return undefined;
   const kind = PATH_WITH_KIND.exec(action.path)?.[1];
   return kind === undefined ? model : `${kind}/${model}`;
 }
 
-/** A skipped spec tests nothing, and a step that expects a refusal does not show that its route works. */
+/** Lists the tested chats. Skipped specs are left out, and so are steps that expect a refusal, which do not show that a route works. */
 function testedChats({ routes, specs = [] }: Cluster): readonly TestedChat[] {
   const specChats = specs
     .filter(({ skip }) => skip === undefined)
     .flatMap(({ steps, identities }) =>
       steps.flatMap((step) => {
-        const model = step.expect.some(({ kind }) => kind === 'refused') ? undefined : modelOf(step);
-        return model === undefined ? [] : [{ model, identities: step.as === undefined ? identities : [step.as] }];
+        if (step.expect.some(({ kind }) => kind === 'refused')) return [];
+        const model = modelOf(step);
+        if (model === undefined) return [];
+        // With `as`, a step overrides the identities of its spec.
+        return [{ model, identities: step.as === undefined ? identities : [step.as] }];
       }),
     );
   return [...routes, ...specChats];
 }
+
+/** Identifies a route by its name and the user who owns it. A global route has no owner. */
+const routeKey = (name: string, owner?: string): string => JSON.stringify([name, owner]);
 
 /** Returns the keys of the routes that a chat may reach. For a user, `rotation:ID` also means that user's own rotation with this id. */
 function keysOf(model: ModelRef, identity: Identity | undefined): readonly string[] {
   const name = modelName(model);
   const owner = identity?.username;
   if (model.kind.startsWith('user-')) return [routeKey(name, owner)];
-  const ownRoute = owner === undefined || model.kind === 'provider' ? [] : [routeKey(`user-${name}`, owner)];
-  return [routeKey(name, undefined), ...ownRoute];
+  const globalKey = routeKey(name);
+  if (owner === undefined || model.kind === 'provider') return [globalKey];
+  return [globalKey, routeKey(`user-${name}`, owner)];
 }
-
-const routeKey = (name: string, owner: string | undefined): string => JSON.stringify([name, owner]);
 
 /** Returns the routes with real traffic that no spec and no `routes` entry of the cluster file sends a chat to. */
 export function uncoveredRoutes(called: readonly CalledRoute[], cluster: Cluster): readonly CalledRoute[] {

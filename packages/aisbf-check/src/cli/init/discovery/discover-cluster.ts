@@ -10,46 +10,55 @@ import { discoverNode, sampleBalancer } from './public-endpoints.js';
 import { scanRedisKeys } from './redis.js';
 import { readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
 
-/** All requests that `init` sends to learn about a cluster. A method that takes an environment variable needs it to be set. */
+/** All requests that `init` sends to learn about a cluster. Each `variable` is the name of an environment variable, which must be set. */
 export interface ClusterDiscovery {
   /** The TLS settings that `nodes` and `balancer` have found so far, by address. */
   readonly tls: Readonly<Record<string, TlsAnswer>>;
+  /** Reads the public page of each node. */
   nodes(urls: readonly string[]): Promise<readonly DiscoveredNode[]>;
+  /** Sends enough requests through the load balancer to reach every node. */
   balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerResponse[]>;
   /** Tries a global token on each node, and returns the models that the node lists. */
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
-  /** Reads a user's routes from one node, which then freezes that user's configuration. It needs a dedicated test user, or consent. */
+  /** Reads a user's routes from one node. That node then ignores changes to the user, so this needs a dedicated test user or consent. */
   listings(user: UserAnswer, url: string): Promise<UserListing>;
+  /** Lists the names of AISBF's keys in the Redis whose URL the variable holds. */
   redisKeys(variable: string): Promise<RedisScan>;
 }
 
 const withNumberedIds = (urls: readonly string[]) => urls.map((url, index) => ({ id: `n${index + 1}`, url }));
 
+/** Resolves the host of a URL, and returns each IP address with the port. */
 async function addressesOf(url: string): Promise<readonly string[]> {
   const { hostname, port, protocol } = new URL(url);
   const { addresses } = await resolveName(hostname.replace(/^\[(.*)\]$/, '$1'));
-  const effectivePort = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
+  const defaultPort = protocol === 'https:' ? '443' : '80';
+  const effectivePort = port || defaultPort;
   return addresses.map((address) => (address.includes(':') ? `[${address}]:${effectivePort}` : `${address}:${effectivePort}`));
 }
 
 export interface DiscoveryOptions {
   /** The path of the cluster file that will be written. */
   readonly file: string;
-  /** The proxy as that file will declare it. */
+  /** The proxy as the cluster file will declare it. */
   readonly proxy?: string;
-  /** The files of `--ca`, as that file will name them. */
+  /** The files of `--ca`, as the cluster file will name them. */
   readonly caFiles: readonly string[];
 }
 
+/** The values known so far. Requests need a cluster object, so a temporary one is built from these values. */
 type Draft = Parameters<typeof draftCluster>[0];
+
+/** A cluster must have a node, even if only Redis is contacted. */
+const UNUSED_NODE_URL = 'http://node.invalid';
 
 /** Creates the discovery for a real cluster. Tokens and URLs are read from `env`. */
 export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: DiscoveryOptions): ClusterDiscovery {
   const tls: Record<string, TlsAnswer> = {};
   const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
-  /** Finds the TLS settings for all later requests to an address. Returns why its certificate is not accepted, if it is not. */
+  /** Finds and stores the TLS settings for an address. Returns an error message if its certificate is not accepted. */
   const establishTrust = async (url: string): Promise<string | undefined> => {
     if (!isHttps(url)) return undefined;
     const handshake: Handshake = (settings) => handshakeWith(draft({ nodes: withNumberedIds([url]), tls: { [url]: settings } }), signal);
@@ -57,6 +66,7 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     if (trust.tls !== undefined) tls[url] = trust.tls;
     return trust.problem;
   };
+  /** Calls `probeNode` for all nodes in parallel. `extraAnswers` adds the token that the requests need. */
   const onEachNode = async <T>(
     urls: readonly string[],
     extraAnswers: Omit<Draft, 'nodes'>,
@@ -85,6 +95,6 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
       return listing ?? { problem: 'it was not sent', routes: [] };
     },
     redisKeys: (variable) =>
-      scanRedisKeys(draftCluster({ nodes: withNumberedIds(['http://node.invalid']), redis: { url: variable } }, env, file)),
+      scanRedisKeys(draftCluster({ nodes: withNumberedIds([UNUSED_NODE_URL]), redis: { url: variable } }, env, file)),
   };
 }

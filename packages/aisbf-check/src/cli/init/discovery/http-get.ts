@@ -14,7 +14,7 @@ export type GetResult =
   | { readonly ok: true; readonly answer: ResponseView; readonly headers: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly why: string };
 
-/** Sends one GET request on a new connection. */
+/** Sends one GET request to a node or the balancer, on a new connection. `bearer` selects the token, and the default is none. */
 export type HttpGet = (to: Destination, path: string, bearer?: Bearer) => Promise<GetResult>;
 
 /** These messages are clearer than those of the HTTP library. For other errors, such as TLS, the library's message is used. */
@@ -45,10 +45,12 @@ export async function withGet<T>(cluster: Cluster, signal: AbortSignal, use: (ge
   const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, derivedSignal);
   const trace = new Trace();
   const get: HttpGet = async (to, path, bearer = { kind: 'none' }) => {
+    // `key` identifies the request, `factors` (labels for the diagnosis) are not needed here, and `fresh` forces a new connection.
     const request: HttpRequest = { kind: 'http', key: path, effect: 'read', factors: {}, to, bearer, method: 'GET', path, fresh: true };
     const { outcome } = await probe.send(request, trace.next());
     if (outcome.kind === 'unanswered') return { ok: false, why: ERROR_MESSAGES[outcome.class] ?? redactor.text(outcome.message) };
-    if (outcome.kind === 'withheld' || outcome.answer.kind !== 'http') return { ok: false, why: 'it was not sent' };
+    const wasNotSent = outcome.kind === 'withheld';
+    if (wasNotSent || outcome.answer.kind !== 'http') return { ok: false, why: 'it was not sent' };
     const { status, headers, body } = outcome.answer;
     const text = redactor.text(body);
     return { ok: true, headers, answer: { status, contentType: headers['content-type'] ?? '', body: text, json: tryParseJson(text) } };

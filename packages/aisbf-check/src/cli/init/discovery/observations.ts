@@ -9,6 +9,7 @@ export interface DiscoveredNode {
   readonly ownAddress?: string;
   /** Addresses that its host name resolves to, with the port. */
   readonly addresses: readonly string[];
+  /** The ids that the public page lists. Rotations and autoselects are AISBF's two kinds of model groups. */
   readonly providers: readonly string[];
   readonly rotations: readonly string[];
   readonly autoselects: readonly string[];
@@ -31,21 +32,23 @@ export interface TokenResult {
   readonly why?: string;
   /** The models that the node lists. Empty for a user's token. */
   readonly models: readonly string[];
-  /** Rotations and autoselects without members, as models. Only a global token shows them. */
+  /** The model groups without members, as `rotation:ID` or `autoselect:ID`. Only a global token shows them. */
   readonly emptyRoutes?: readonly string[];
 }
 
 /** A user's own routes and role, as one node lists them. */
 export interface UserListing {
+  /** The reason why the routes could not be read. */
   readonly problem?: string;
   readonly routes: readonly string[];
-  /** The rotations and autoselects without members among all that the user sees, as models. */
+  /** The model groups without members that the user can see, whether own or global, such as `user-rotation:ID`. */
   readonly emptyRoutes?: readonly string[];
   readonly role?: 'user' | 'admin';
 }
 
 /** The key names that a bounded scan of Redis found. */
 export interface RedisScan {
+  /** The reason why the scan failed. */
   readonly problem?: string;
   readonly keys: readonly string[];
   /** True if the scan stopped before it had seen all keys. */

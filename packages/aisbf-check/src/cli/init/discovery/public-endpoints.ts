@@ -4,9 +4,10 @@ import { rootSchema } from '../../../contracts/schemas.js';
 import type { GetResult, HttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode } from './observations.js';
 
-/** This path is public on every release. It redirects to the login page with the node's own address (docs/internals/aisbf 6, 7). */
+/** This public path redirects to the login page, and so reveals the node's own address (measured in docs/internals/aisbf 6, 7). */
 const REDIRECT_PATH = '/dashboard';
 
+/** Extracts the `host:port` from a redirect. */
 function ownAddress(result: GetResult): { readonly ownAddress?: string } {
   const location = result.ok ? result.headers['location'] : undefined;
   return location !== undefined && URL.canParse(location) ? { ownAddress: new URL(location).host } : {};
@@ -48,11 +49,14 @@ export async function sampleBalancer(get: HttpGet, nodeCount: number): Promise<r
     Promise.all(Array.from({ length: BATCH_SIZE }, () => get({ kind: 'balancer' }, path)));
   const started = performance.now();
   const firstBatch = await sendBatch(REDIRECT_PATH);
-  // If the balancer blocks the dashboard, the public page is requested instead.
-  const path = firstBatch.some(isRedirect) || firstBatch.every(({ ok }) => !ok) ? REDIRECT_PATH : '/';
-  const responses = path === REDIRECT_PATH ? firstBatch.map(toBalancerResponse) : [];
-  if (firstBatch.every(({ ok }) => !ok)) return responses;
-  while (responses.length < requestsToReachAllNodes(nodeCount) && performance.now() - started < TIME_LIMIT_MS)
-    responses.push(...(await sendBatch(path)).map(toBalancerResponse));
+  if (firstBatch.every(({ ok }) => !ok)) return firstBatch.map(toBalancerResponse);
+  // If the balancer blocks the dashboard, the first batch is discarded and the public page is requested instead.
+  const reachesDashboard = firstBatch.some(isRedirect);
+  const path = reachesDashboard ? REDIRECT_PATH : '/';
+  const responses = reachesDashboard ? firstBatch.map(toBalancerResponse) : [];
+  while (responses.length < requestsToReachAllNodes(nodeCount) && performance.now() - started < TIME_LIMIT_MS) {
+    const batch = await sendBatch(path);
+    responses.push(...batch.map(toBalancerResponse));
+  }
   return responses;
 }

@@ -8,6 +8,9 @@ import type { GetResult, HttpGet } from './http-get.js';
 import type { TokenResult, UserListing } from './observations.js';
 import { readEmptyRoutes } from './routes.js';
 
+// `init` tries the tokens on the nodes with these functions. Once a node has read a user's configuration, it "freezes" it: the node
+// ignores later changes until it restarts. Only `readUserListing` has that side effect.
+
 const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
   'unknown-token': 'the token is unknown',
   'user-token-on-global-path': "this is a user's token, not one of the nodes' configuration",
@@ -20,11 +23,13 @@ const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
 function failureReason(result: GetResult): string {
   if (!result.ok) return result.why;
   const refusal = refusalOf(result.answer);
-  return (refusal === undefined ? undefined : REFUSAL_MESSAGES[refusal]) ?? `HTTP ${result.answer.status}`;
+  const message = refusal === undefined ? undefined : REFUSAL_MESSAGES[refusal];
+  return message ?? `HTTP ${result.answer.status}`;
 }
 
-/** Tries a global token on a node for `init`, and reads the models that it lists. This freezes no user's configuration. */
+/** Tries a global token on a node, and reads the models that the node lists. */
 export async function tryGlobalToken(get: HttpGet, id: string, url: string): Promise<TokenResult> {
+  // `ops` is the id of the global token in the temporary cluster that `init` builds.
   const bearer = { kind: 'identity', id: 'ops' } as const;
   const listed = await get({ kind: 'node', id }, '/v1/models', bearer);
   if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: failureReason(listed), models: [] };
@@ -35,7 +40,7 @@ export async function tryGlobalToken(get: HttpGet, id: string, url: string): Pro
   return { url, accepted: true, models: modelIdsOf(listed.answer.json), emptyRoutes };
 }
 
-/** Tries a user's token on a node. The request does not read the user's configuration, so the node does not freeze it. */
+/** Tries a user's token on a node, with a request that does not read the user's configuration. */
 export async function tryUserToken(get: HttpGet, id: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
   const { path, accepted: acceptedStatus } = userProbe(username);
   const result = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
@@ -44,34 +49,38 @@ export async function tryUserToken(get: HttpGet, id: string, url: string, { user
 }
 
 const membersSchema = z.array(z.unknown()).optional().catch(undefined);
+/** A listing maps route ids to their details. A rotation's members are in `providers`, and an autoselect's in `available_models`. */
 const entriesSchema = z.record(
   z.string(),
   z.looseObject({ source: z.string().optional().catch(undefined), providers: membersSchema, available_models: membersSchema }),
 );
 const LISTINGS = [
-  ['providers', 'provider'],
-  ['rotations', 'rotation'],
-  ['autoselects', 'autoselect'],
+  { listing: 'providers', kind: 'provider' },
+  { listing: 'rotations', kind: 'rotation' },
+  { listing: 'autoselects', kind: 'autoselect' },
 ] as const;
 
 /** A user's listings share their path prefix with the user's chat endpoint. */
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
-/** Reads a user's routes from one node. It also infers the role, because only admins see global routes (docs/internals/aisbf 1.4). */
+/** Reads a user's routes from one node, and infers the role: only admins see global routes (measured in docs/internals/aisbf 1.4). */
 export async function readUserListing(get: HttpGet, id: string, { username }: UserAnswer): Promise<UserListing> {
   const routes: string[] = [];
   const emptyRoutes: string[] = [];
   let seesGlobal = false;
-  for (const [listing, kind] of LISTINGS) {
+  for (const { listing, kind } of LISTINGS) {
     const result = await get({ kind: 'node', id }, listingPath(username, listing), { kind: 'identity', id: username });
-    const listed = result.ok ? z.looseObject({ [listing]: entriesSchema }).safeParse(result.answer.json).data?.[listing] : undefined;
+    const bodySchema = z.looseObject({ [listing]: entriesSchema });
+    const listed = result.ok ? bodySchema.safeParse(result.answer.json).data?.[listing] : undefined;
     const parsed = entriesSchema.safeParse(listed);
     if (!parsed.success) return { problem: `${listing}: ${failureReason(result)}`, routes };
     for (const [name, entry] of Object.entries(parsed.data)) {
-      const model = `${entry.source === 'global' ? '' : 'user-'}${kind}:${name}`;
-      if (entry.source === 'global') seesGlobal = true;
+      const isGlobal = entry.source === 'global';
+      const model = isGlobal ? `${kind}:${name}` : `user-${kind}:${name}`;
+      if (isGlobal) seesGlobal = true;
       else routes.push(model);
-      if ((entry.providers ?? entry.available_models)?.length === 0) emptyRoutes.push(model);
+      const members = entry.providers ?? entry.available_models;
+      if (members?.length === 0) emptyRoutes.push(model);
     }
   }
   return { routes, emptyRoutes, role: seesGlobal ? 'admin' : 'user' };
