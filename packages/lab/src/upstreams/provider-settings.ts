@@ -1,17 +1,20 @@
-/** Sends a request to the control port of the providers. */
+/** Sends a request to the HTTP API that controls the lab's fake AI providers. */
 type Control = (method: 'PUT' | 'POST', path: string, body?: object) => Promise<string>;
 
+/** The initial settings, by control path: no scripted responses (`/script`), and the ordinary response format (`/dialect`). */
 const DEFAULTS: ReadonlyMap<string, object> = new Map([
   ['/script', []],
   ['/dialect', { dialect: 'plain' }],
 ]);
 
-/** Changes the providers, and remembers each change so that a saved state can be restored. */
+/** Changes the settings of the fake AI providers, and remembers each change so that a saved state can be restored. */
 export class ProviderSettings {
   readonly #control: Control;
-  /** Both maps hold the last body that was sent to each path. */
+  /** The last body that was sent to each control path. */
   readonly #current = new Map(DEFAULTS);
+  /** The copy of `#current` that {@link save} made. */
   #saved = DEFAULTS;
+  /** True if a provider's behaviour, such as failing or hanging, was set since the last save or restore. */
   #behaviourChanged = false;
 
   constructor(control: Control) {
@@ -36,7 +39,7 @@ export class ProviderSettings {
     this.#behaviourChanged = false;
   }
 
-  /** @returns whether a provider was given another behaviour in the meantime */
+  /** Restores the saved state. @returns whether a provider's behaviour was set since the last save or restore */
   async restore(): Promise<boolean> {
     const behaviourChanged = this.#behaviourChanged;
     await this.revertBehaviours();

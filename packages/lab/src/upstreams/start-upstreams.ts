@@ -30,7 +30,10 @@ export interface Upstreams {
   speak(dialect: Dialect): Promise<void>;
   /** Sets what providers return: a text, JSON, a tool call or an embedding. The rules replace the earlier ones, and survive {@link revert}. */
   script(rules: readonly ScriptRule[]): Promise<void>;
-  /** Sets the model that the provider picks for an autoselect. With null it picks the first one in the prompt's list. */
+  /**
+   * In an "autoselect" route, a node lets a provider pick the model from a list in the prompt. This sets the model that the provider picks.
+   * With null it picks the first one.
+   */
   select(name: string, modelId: string | null): Promise<void>;
   /** Returns the number of completion and embedding requests that the provider has received. */
   count(name: string): Promise<number>;
@@ -42,6 +45,7 @@ export interface Upstreams {
   heal(): Promise<void>;
 }
 
+/** The providers as the lab itself sees them: it can also save and restore their settings. */
 export interface StartedUpstreams extends Upstreams {
   readonly settings: ProviderSettings;
 }
@@ -49,7 +53,10 @@ export interface StartedUpstreams extends Upstreams {
 const READY_TIMEOUT_MS = 30_000;
 const CONTROL_TIMEOUT_MS = 10_000;
 
-/** Starts the process of the providers and waits until all their ports are open. */
+/**
+ * Starts the process of the providers and waits until all their ports are open.
+ * @param warden owns the lab's temporary folder, and stops the lab's processes at the end
+ */
 export async function startUpstreams(warden: Warden, names: readonly string[]): Promise<StartedUpstreams> {
   const portsFile = join(warden.dir, 'upstreams.json');
   const child = await startChild({

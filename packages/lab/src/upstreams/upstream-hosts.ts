@@ -2,12 +2,15 @@ import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import type { Upstreams } from './start-upstreams.js';
 
-/** One fake provider serves all of staging, so that faults of the production providers do not affect it. */
+/** One fake provider serves the whole staging environment, so that faults of the production providers do not affect staging. */
 const STAGING_UPSTREAM = 'staging';
+
+/** Returns the private providers of the lab's users. An identity holds its user's private provider in `own`. */
+const userProvidersOf = ({ identities }: LabSpec) => identities.map(({ own }) => own).filter((provider) => provider !== undefined);
 
 /** Returns the name of every fake provider that the lab runs. */
 export function upstreamNames(spec: LabSpec): readonly string[] {
-  const userProviderIds = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own.id]));
+  const userProviderIds = userProvidersOf(spec).map(({ id }) => id);
   return [...new Set([...spec.providers.map(({ id }) => id), ...userProviderIds, STAGING_UPSTREAM])];
 }
 
@@ -16,7 +19,7 @@ export function hostsOf(
   node: SpecNode,
   { spec, upstreams }: { readonly spec: LabSpec; readonly upstreams: Upstreams },
 ): Readonly<Record<string, Endpoint>> {
-  const userProviders = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own]));
+  const userProviders = userProvidersOf(spec);
   return Object.fromEntries(
     [...spec.providers, ...userProviders].map(({ id, host }) => [
       host,

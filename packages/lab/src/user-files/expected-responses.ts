@@ -6,9 +6,14 @@ import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstre
 import { type JsonValue, type Matcher, textMatching, valueMatching, valueOfSchema } from './samples.js';
 import { type Assertion, type ModelCall, specCalls } from './spec-calls.js';
 
+// A user's specs (test scenarios) assert things about responses. This file derives rules that make the fake providers satisfy them.
+
+/** Matches the JSON query for the length of an embedding, such as `length(data[0].embedding)`. */
 const EMBEDDING_SIZE = /^length\(data\[\d+\]\.embedding\)$/;
+/** Matches a JSON query that only names a field, such as `address.lines[0]`. */
 const FIELD_PATH = /^\w+(\.\w+|\[\d{1,2}\])*$/;
 
+/** Builds the arguments of a tool call that satisfy the matchers, which are keyed by JSON query. */
 function argumentsMatching(matchers: Readonly<Record<string, Matcher>> = {}): Record<string, JsonValue> {
   const values: Record<string, JsonValue> = {};
   for (const [expression, matcher] of Object.entries(matchers)) {
@@ -17,6 +22,7 @@ function argumentsMatching(matchers: Readonly<Record<string, Matcher>> = {}): Re
   return values;
 }
 
+/** Returns a provider response that satisfies the assertion, or undefined if the assertion implies none. */
 function responseFor(assertion: Assertion): ScriptRule | undefined {
   if (assertion.kind === 'toolCall') return { toolCall: { name: assertion.name, arguments: argumentsMatching(assertion.arguments) } };
   if (assertion.kind === 'contentSchema') return { json: valueOfSchema(assertion.schema) };
@@ -26,7 +32,10 @@ function responseFor(assertion: Assertion): ScriptRule | undefined {
   return isEmbeddingSize && typeof value === 'number' ? { embedding: { size: value } } : undefined;
 }
 
-/** Returns the longest part of the last message that has no variable. The checker may add its marker before or after any message. */
+/**
+ * Returns a text by which a provider can recognise the request: the longest part of the last message without a `{{variable}}`.
+ * An exact match would fail, because the checker may add a marker to any message.
+ */
 function promptOf(messages: readonly unknown[]): string {
   const { text } = readCompletion({ messages: messages.slice(-1) });
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';
@@ -34,18 +43,22 @@ function promptOf(messages: readonly unknown[]): string {
 
 function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[] {
   const target = parseModel(model);
-  const when = { ...(target?.kind === 'provider' ? { provider: target.id, model: target.model } : {}), contains: promptOf(messages) };
-  return expect.flatMap((assertion) => responseFor(assertion) ?? []).map((response) => ({ when, ...response }));
+  const providerCondition = target?.kind === 'provider' ? { provider: target.id, model: target.model } : {};
+  const when = { ...providerCondition, contains: promptOf(messages) };
+  const responses = expect.map(responseFor).filter((response) => response !== undefined);
+  return responses.map((response) => ({ when, ...response }));
 }
 
 /** Builds a script for the fake providers that returns what the specs and routes expect, wherever an expectation implies a response. */
 export function expectedResponses({ specs = [], routes }: Cluster): readonly ScriptRule[] {
-  const specRules = specCalls(specs).flatMap((call) => (call.shouldSucceed ? rulesFor(call) : []));
+  const specRules = specCalls(specs)
+    .filter(({ shouldSucceed }) => shouldSucceed)
+    .flatMap(rulesFor);
   const routeRules = routes.flatMap(({ expect: { prompt, content } }) => {
     const text = content === undefined ? undefined : textMatching(content);
     return prompt === undefined || text === undefined ? [] : [{ when: { contains: prompt }, text }];
   });
-  // A prompt may be part of a longer one, whose rule must then come first.
+  // One prompt may be part of a longer one, so the rules with the longest prompts come first.
   const promptLength = ({ when }: ScriptRule): number => when?.contains?.length ?? 0;
   return [...specRules, ...routeRules]
     .filter((rule) => scriptSchema.safeParse([rule]).success)

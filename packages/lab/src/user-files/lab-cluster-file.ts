@@ -9,6 +9,8 @@ import { z } from 'zod';
 import { type ClusterAccount, nodeAccount, tokenReference } from '../files/cluster-document.js';
 import type { Lab } from '../lab.js';
 
+// Rewrites a user's cluster file so that it points at the lab. The user's specs (test scenarios) and custom checks can then run there.
+
 /** A user's cluster file, loaded without its secrets. */
 export interface UserFile extends ClusterWithoutSecrets {
   readonly path: string;
@@ -19,9 +21,10 @@ const KEPT_KEYS = ['authentication', 'consistency', 'limits', 'require', 'budget
 const FILE_NAME = 'aisbf-check.yaml';
 const CUSTOM_CHECKS_FOLDER = 'checks';
 
+/** Parses the user's file as it was written. Each item of `specs` is a path, a glob or an inline spec. */
 const writtenSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
 
-/** Maps the declared dashboard accounts to the lab. A user's password is their token, and any other account becomes the nodes' built-in one. */
+/** Maps the declared dashboard accounts to the lab. A lab user logs in with their token; any other account becomes the nodes' built-in one. */
 function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly ClusterAccount[] {
   return dashboards.map(({ id, username }) => {
     const user = spec.identities.find((identity) => identity.username === username);
@@ -29,16 +32,16 @@ function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly Clust
   });
 }
 
-/** Makes the path in an entry of `specs` absolute, so that failures name the user's own files. */
+/** Makes a path or glob in `specs` absolute, so that failures name the user's own files. A leading `!` excludes files. */
 function absoluteEntry(entry: unknown, folder: string): unknown {
   if (typeof entry !== 'string' || isAbsolute(entry)) return entry;
   if (entry.startsWith('!')) return `!${absoluteEntry(entry.slice(1), folder)}`;
   const path = resolve(folder, entry.replaceAll('\\', '/'));
-  // The entry is a glob, so special characters in the folder's name are escaped.
+  // A path that does not exist is a glob, so special characters in the folder's name are escaped.
   return existsSync(path) ? path : join(folder.replaceAll(/[*?()[\]{}]/g, '[$&]'), entry);
 }
 
-/** Renders the user's file with the lab's addresses and secrets. It copies only listed keys, so no real address can get into it. */
+/** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string {
   const { specs, ...keys } = writtenSchema.parse(written);
   const { identities, allow, convergence } = lab.internals.cluster.current();
@@ -46,9 +49,11 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string 
     ...pick(keys, KEPT_KEYS),
     ...parse(lab.clusterFile),
     identities: [...identities.filter(({ kind }) => kind !== 'dashboard'), ...accountsOf(cluster, lab)],
+    // A route keeps its identities only if the user listed them.
     routes: cluster.routes
       .filter(({ id }) => lab.spec.routes.some((route) => route.id === id))
       .map(({ listsIdentities, identities: callers, ...route }) => (listsIdentities ? { ...route, identities: callers } : route)),
+    // The convergence check changes the cluster. That is harmless in a lab, so the check may run in its production environment.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
     allow: [...new Set([...allow, ...cluster.allow])],
     specs: specs?.map((entry) => absoluteEntry(entry, resolve(dirname(path)))),
@@ -62,7 +67,8 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string 
  */
 export async function writeLabClusterFile(lab: Lab, userFile: UserFile): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
-  const folder = await mkdtemp(join(lab.internals.warden.dir, 'cluster-'));
+  const labFolder = lab.internals.warden.dir;
+  const folder = await mkdtemp(join(labFolder, 'cluster-'));
   const hasInlineSpecs = writtenSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
   for (const name of await readdir(userFolder)) {
     const isNeeded = name === CUSTOM_CHECKS_FOLDER || (hasInlineSpecs && name.toLowerCase() !== FILE_NAME);

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 
 /**
- * Reads a YAML or JSON file as tolerantly as a cluster file.
+ * Reads a YAML or JSON file with the parser of cluster files, and validates it against the schema.
  * @param name what the file is called in messages
  * @throws with every mistake of the file, by line and column
  */
@@ -11,5 +11,7 @@ export async function readDataFile<T>(path: string, name: string, schema: z.ZodT
   const text = await readConfigurationText(path).catch((cause: unknown) => {
     throw new LabUsageError(`Failed to read the ${name} ${path}: it is missing or unreadable. Please check its path.`, { cause });
   });
-  return parseConfiguration(text, { path, name, page: 'lab', schema: () => schema, env: {}, readFile: readTokenText });
+  // Error messages point to this page of the documentation.
+  const docsPage = 'lab';
+  return parseConfiguration(text, { path, name, page: docsPage, schema: () => schema, env: {}, readFile: readTokenText });
 }

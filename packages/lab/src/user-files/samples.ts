@@ -1,25 +1,39 @@
 import { z } from 'zod';
 import type { Assertion } from './spec-calls.js';
 
+// Builds sample values that satisfy the assertions of a user's test scenario, so that the fake providers can return them.
+
+/** The conditions that an assertion sets for a value, such as `equals` or `min`. All kinds of assertion share this type. */
 export type Matcher = Extract<Assertion, { kind: 'header' }>['matcher'];
 export type JsonValue = z.infer<ReturnType<typeof z.json>>;
+
+/** The sample for each escape of a regular expression, such as `1` for `\d`. */
+const SAMPLE_OF_ESCAPE: Readonly<Record<string, string>> = { b: '', d: '1', s: ' ', S: 'a', w: 'a' };
+const MAX_SAMPLE_ITEMS = 1000;
 
 /** Builds a text that matches a simple regular expression, from its first alternatives. Returns undefined if the attempt does not match. */
 export function textMatching(pattern: string): string | undefined {
   const text = pattern
+    // `(a|b)` becomes `a`.
     .replaceAll(/\((?:\?:)?([^()|]*)[^()]*\)/g, '$1')
+    // `a|b` becomes `a`.
     .replace(/\|.*/s, '')
+    // `[abc]` becomes `a`.
     .replaceAll(/\[([^\]])[^\]]*\]/g, '$1')
-    .replaceAll(/\\(.)|[$^*+?]/g, (_match, escaped = '') => ({ b: '', d: '1', s: ' ', S: 'a', w: 'a' })[String(escaped)] ?? escaped)
+    // `\d` becomes `1` and `\.` becomes `.`. Anchors and the quantifiers `*`, `+` and `?` are dropped.
+    .replaceAll(/\\(.)|[$^*+?]/g, (_match, escaped = '') => SAMPLE_OF_ESCAPE[String(escaped)] ?? escaped)
+    // `a{3}` and `a{3,5}` become `aaa`.
     .replaceAll(/(.)\{(\d{1,3}),?\d*\}/g, (_match, character: string, count: string) => character.repeat(Number(count)));
   return new RegExp(pattern).test(text) ? text : undefined;
 }
 
 const SAMPLE_OF_TYPE: Readonly<Record<string, JsonValue>> = { string: 'text', number: 1, integer: 1, boolean: true, array: [], object: {} };
 
+const sampleOfPattern = (pattern: string | undefined) => (pattern === undefined ? undefined : textMatching(pattern));
+
 /** Returns a sample value for a spec's matcher, if the matcher implies one. */
 export function valueMatching({ equals, oneOf, contains, matches, min, max, type }: Matcher): JsonValue | undefined {
-  const value = equals ?? oneOf?.[0] ?? contains ?? (matches === undefined ? undefined : textMatching(matches)) ?? min ?? max;
+  const value = equals ?? oneOf?.[0] ?? contains ?? sampleOfPattern(matches) ?? min ?? max;
   return z.json().optional().parse(value) ?? SAMPLE_OF_TYPE[type ?? ''];
 }
 
@@ -43,15 +57,16 @@ const keywordsSchema = z.object({
 export function valueOfSchema(schema: unknown): JsonValue {
   const keywords = keywordsSchema.safeParse(schema).data;
   if (keywords === undefined) return null;
-  const named = keywords.const ?? keywords.enum?.[0] ?? keywords.examples?.[0];
-  if (named !== undefined) return named;
+  const listedValue = keywords.const ?? keywords.enum?.[0] ?? keywords.examples?.[0];
+  if (listedValue !== undefined) return listedValue;
   const { properties = {}, required, items, minItems, minimum, maximum, pattern } = keywords;
   const keys = [...Object.keys(properties), ...required];
   if (keys.length > 0) return Object.fromEntries(keys.map((key) => [key, valueOfSchema(properties[key])]));
   const alternative = (keywords.anyOf ?? keywords.oneOf)?.[0];
   if (alternative !== undefined) return valueOfSchema(alternative);
+  // `type` may be a list, of which the first item is used.
   const [type = ''] = [keywords.type ?? []].flat();
-  if (type === 'array') return Array.from({ length: Math.min(minItems, 1000) }, () => valueOfSchema(items));
+  if (type === 'array') return Array.from({ length: Math.min(minItems, MAX_SAMPLE_ITEMS) }, () => valueOfSchema(items));
   if (type === 'number' || type === 'integer') return minimum ?? Math.min(1, maximum);
-  return (pattern === undefined ? undefined : textMatching(pattern)) ?? SAMPLE_OF_TYPE[type] ?? null;
+  return sampleOfPattern(pattern) ?? SAMPLE_OF_TYPE[type] ?? null;
 }

@@ -1,6 +1,7 @@
 import type { Cluster } from 'aisbf-check';
 import { z } from 'zod';
 
+/** A test scenario that the user wrote: a list of steps, each with an action and assertions. */
 type Spec = NonNullable<Cluster['specs']>[number];
 type Step = Spec['steps'][number];
 export type Assertion = Step['expect'][number];
@@ -9,6 +10,7 @@ export type Assertion = Step['expect'][number];
 export interface ModelCall {
   /** The model's name as the spec writes it, such as `rotation:x` or `rotation/x`. */
   readonly model: string;
+  /** The ids of the users or tokens that send the request. */
   readonly identities: readonly string[];
   /** The messages of a chat. Other requests, such as embeddings, have none. */
   readonly messages: readonly unknown[];
@@ -19,6 +21,7 @@ export interface ModelCall {
 
 const modelRequestSchema = z.object({ model: z.string(), messages: z.array(z.unknown()).catch([]) });
 
+/** Returns the fields of the request body that a step sends, or undefined if the body has no fields. */
 function bodyOf({ action }: Step): unknown {
   if (action.kind === 'chat') return { ...action.fields, model: action.model };
   if (action.kind !== 'request' || action.body === undefined) return undefined;
@@ -39,6 +42,7 @@ export function specCalls(specs: readonly Spec[]): readonly ModelCall[] {
     spec.steps.flatMap((step): readonly ModelCall[] => {
       const request = modelRequestSchema.safeParse(bodyOf(step)).data;
       if (request === undefined || request.model.includes('{{')) return [];
+      // A step's `as` names one identity, which replaces those of the spec.
       const identities = step.as === undefined ? spec.identities : [step.as];
       return [{ ...request, identities, expect: step.expect, shouldSucceed: !step.expect.some(expectsFailure) }];
     }),

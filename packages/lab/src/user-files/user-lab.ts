@@ -9,8 +9,10 @@ export interface PlannedLab {
   readonly madeUp: readonly string[];
 }
 
-/** Plans a lab that imitates a user's cluster, so that its routes and specs can pass there. */
+/** Plans a lab that imitates a user's cluster, so that the user's routes and specs (test scenarios) can pass there. */
 export function planLabFor(cluster: Cluster): PlannedLab {
+  // `spec` describes the lab's nodes, users and providers. `undeclared` marks what the lab needs but the user's file does not name.
   const { spec, undeclared, upstreamHeader, madeUp } = declaredShape(cluster);
-  return { options: { shape: { spec, undeclared }, upstreamHeader, script: expectedResponses(cluster) }, madeUp };
+  const providerScript = expectedResponses(cluster);
+  return { options: { shape: { spec, undeclared }, upstreamHeader, script: providerScript }, madeUp };
 }

@@ -4,11 +4,13 @@ import { mapRecordValues } from '../faults/setup-edits.js';
 import type { Lab } from '../lab.js';
 import { seededRandom } from '../spec/seeded-random.js';
 import { failingRoutes } from './proofs/application.js';
-import type { Site, Variation } from './variation.js';
+import type { Variation, VariationContext } from './variation.js';
 
-/** Chooses a whole number from each of a variation's ranges. Without a seed it takes the geometric mean. */
-export const drawVariationValues = ({ ranges = {} }: Variation, seed?: number): Drawn =>
-  mapRecordValues(drawFromRanges(ranges, seed === undefined ? undefined : seededRandom(seed)), Math.round);
+/** Chooses a whole number from each of a variation's ranges. Without a seed it takes the geometric mean of the range. */
+export function drawVariationValues({ ranges = {} }: Variation, seed?: number): Drawn {
+  const random = seed === undefined ? undefined : seededRandom(seed);
+  return mapRecordValues(drawFromRanges(ranges, random), Math.round);
+}
 
 /**
  * Applies a variation (a legitimate difference of a healthy cluster) to a running lab.
@@ -17,26 +19,27 @@ export const drawVariationValues = ({ ranges = {} }: Variation, seed?: number): 
  * @throws LabNotStarted if a proof fails, which leaves the lab unusable
  */
 export async function applyVariation(lab: Lab, variation: Variation, seed?: number): Promise<() => Promise<void>> {
-  const drawn = drawVariationValues(variation, seed);
+  const chosenValues = drawVariationValues(variation, seed);
   const undos: (() => unknown)[] = [];
   const resets: (() => unknown)[] = [];
-  const site: Site = {
+  const context: VariationContext = {
     lab,
-    drawn: (name) => drawnValue(drawn, name),
+    chosenValue: (name) => drawnValue(chosenValues, name),
     onRevert: (undo) => undos.unshift(undo),
     afterProof: (reset) => resets.push(reset),
   };
   const applyError = (reason: string) => new LabNotStarted(`Failed to apply ${variation.id}: ${reason}. Please report this.`);
 
+  // A variation without `apply` was set up when the lab started, so it was never absent.
   if (variation.apply !== undefined) {
-    const before = await variation.proof.run(site);
+    const before = await variation.proof.run(context);
     if (before.inForce) throw applyError(`its proof holds without it: ${before.seen}`);
-    await variation.apply(site);
+    await variation.apply(context);
   }
   const failing = await failingRoutes(lab);
   if (failing.length > 0) throw applyError(`the cluster is not healthy with it: ${failing.join('; ')}`);
-  const { inForce, seen } = await variation.proof.run(site);
-  if (!inForce) throw applyError(`it is not in force: ${seen}`);
+  const { inForce: isActive, seen: observation } = await variation.proof.run(context);
+  if (!isActive) throw applyError(`it is not in force: ${observation}`);
   for (const reset of resets) await reset();
   return async () => {
     for (const undo of undos) await undo();

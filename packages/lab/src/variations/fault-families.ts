@@ -13,7 +13,7 @@ export const LAB_BALANCER_FAULTS = [
   'balancer-limits-request-size',
 ] as const;
 
-/** These faults put a plain HTTP proxy in front of the entry's host and port. */
+/** These faults put a plain HTTP proxy in front of the cluster's entry, the address that applications call. */
 export const ENTRY_PROXY_FAULTS = [
   'balancer-rejects-everyone',
   'balancer-cuts-streams',

@@ -17,18 +17,21 @@ export interface PlannedVariation {
   apply(lab: Lab): Promise<unknown>;
 }
 
+/** Variations are written for a lab of at least this size, which is also the default. */
+const MIN_NODES = 3;
+
 /** Returns why the variation cannot be combined with these options, or undefined if it can. */
 function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
   if (options.engine === 'docker' || options.containers !== undefined) return 'containers cannot have it. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'released nodes cannot have it. Please use --node-kind fake';
   if (options.shape !== undefined) return "it needs the lab's own cluster. Please omit --from";
-  if ((options.nodes ?? 3) < 3) return 'it needs three nodes or more. Please raise --nodes';
-  const clash = options.faults
-    ?.map(parseRequest)
-    .find(({ id }) => allFaults.some((fault) => fault.id === id && isFaultListed(fault, excludes)));
-  return clash && `it replaces the component that ${clash.id} uses. Please choose another fault`;
+  if ((options.nodes ?? MIN_NODES) < MIN_NODES) return 'it needs three nodes or more. Please raise --nodes';
+  const isExcluded = (faultId: string) => allFaults.some((fault) => fault.id === faultId && isFaultListed(fault, excludes));
+  const excludedFault = options.faults?.map(parseRequest).find(({ id }) => isExcluded(id));
+  return excludedFault && `it replaces the component that ${excludedFault.id} uses. Please choose another fault`;
 }
 
+/** Resolves the variation's choice of a MySQL or Redis server to a path. Without a program, the lab uses its default server. */
 const toStoreServer = ({ program, args = [] }: StoreChoice = {}): StoreServer => ({ program: program && programPath(program), args });
 
 /**
@@ -43,6 +46,7 @@ export function planVariation(request: NonNullable<LabOptions['variation']>, opt
   if (conflict !== undefined) throw new LabUsageError(`Failed to apply ${id}: ${conflict}.`);
   // `programPath` throws if the program is missing.
   for (const program of variation.needs ?? []) programPath(program);
+  // `ownLab` holds the options that the variation needs when the lab starts.
   const { mysql, redis, ...requiredOptions } = variation.ownLab ?? {};
   return {
     options: { ...options, ...requiredOptions, engine: 'native' },

@@ -4,7 +4,7 @@ import { LabNotStarted } from '../errors.js';
 import { cacheFolder } from '../real/cache-folder.js';
 import { findBinary } from '../stores/find-binary.js';
 
-/** A third-party program that variations run, such as a balancer or a database server. */
+/** A third-party program, such as a balancer or a database server, that the lab needs for a variation (a healthy cluster setup). */
 interface Program {
   /** The path at which `scripts/setup-variations.mjs` unpacks it, relative to `programs` in the cache folder. */
   readonly unpacked?: string;
@@ -16,14 +16,14 @@ interface Program {
 
 export const GALERA_LIBRARY = '/usr/lib/galera/libgalera_smm.so';
 
-const debianProgram = (folder: string, binary: string, name = binary): Program => ({
+const debianProgram = (folder: string, binary: string, packageName = binary): Program => ({
   unpacked: `debian/usr/${folder}/${binary}`,
   installed: () => findBinary(binary),
-  source: `Debian's ${name}`,
+  source: `Debian's ${packageName}`,
 });
-const condaForgeProgram = (name: string, binary = name): Program => ({
-  unpacked: `${name}/bin/${binary}`,
-  source: `conda-forge's ${name}`,
+const condaForgeProgram = (packageName: string, binary = packageName): Program => ({
+  unpacked: `${packageName}/bin/${binary}`,
+  source: `conda-forge's ${packageName}`,
 });
 
 const PROGRAMS = {

@@ -3,14 +3,17 @@ import type { Lab, Proof } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import type { ProgramName } from './programs.js';
 
+// A variation is a legitimate setup of a healthy cluster, such as another balancer. It is the counterpart of a fault: the lab applies it to
+// test that the checker's diagnosis raises no false alarm.
+
 /** The context that a variation's hooks receive. */
-export interface Site {
+export interface VariationContext {
   readonly lab: Lab;
   /** Returns the whole number that was chosen from one of the variation's `ranges`. */
-  drawn(name: string): number;
-  /** Registers a function to run when the variation is reverted. They run in reverse order. */
+  chosenValue(name: string): number;
+  /** Registers a function to run when the variation is reverted. The functions run in reverse order. */
   onRevert(undo: () => unknown): void;
-  /** Registers a function to run after the proof, e.g. to reset a rate limit or a ban that the proof triggered. */
+  /** Registers a function to run after the lab has verified the variation, e.g. to reset a rate limit that the verification triggered. */
   afterProof(reset: () => unknown): void;
 }
 
@@ -18,7 +21,7 @@ export interface Site {
 export interface VariationProof {
   /** Describes the proof in docs/variations.md. */
   readonly text: string;
-  run(site: Site): Promise<Proof>;
+  run(context: VariationContext): Promise<Proof>;
 }
 
 /** Selects another server program for MySQL or Redis, or adds arguments to the default one. */
@@ -33,10 +36,7 @@ export interface OwnLab extends Pick<LabOptions, 'nodes' | 'release' | 'repair'>
   readonly redis?: StoreChoice;
 }
 
-/**
- * A legitimate difference of a healthy cluster, the counterpart of a fault. The lab applies it to test that the diagnosis raises no false
- * alarm.
- */
+/** One setup of a healthy cluster, and what the diagnosis may report for it. */
 export interface Variation {
   readonly id: string;
   /** Describes the cluster in one sentence. */
@@ -49,10 +49,11 @@ export interface Variation {
   readonly fakeOnly?: true;
   /** True if the result depends on timing or chance. CI gates do not sample such variations. */
   readonly unsteady?: true;
+  /** Ranges of numbers by name, such as `{ delayMs: [30, 150] }`. The lab chooses one value from each. */
   readonly ranges?: Ranges;
   /** The id of the one warning that the diagnosis must give. By default it must report nothing. */
   readonly says?: string;
-  /** The id of a warning that the diagnosis may give. It replaces `says` if chance or the chosen values decide. */
+  /** The id of a warning that the diagnosis may give. Use it instead of `says` if the warning depends on chance or on the chosen values. */
   readonly maySay?: string;
   /** Faults that look the same from outside. */
   readonly sameAs?: readonly string[];
@@ -62,7 +63,8 @@ export interface Variation {
   readonly excludes?: readonly string[];
   /** Set if the variation needs a newly started lab. Otherwise it is applied to a running lab and reverted there. */
   readonly ownLab?: OwnLab;
-  apply?(site: Site): Promise<void> | void;
+  /** Changes the running lab. It is omitted if `ownLab` already sets the variation up. */
+  apply?(context: VariationContext): Promise<void> | void;
   readonly proof: VariationProof;
 }
 

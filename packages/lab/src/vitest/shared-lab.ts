@@ -6,7 +6,7 @@ import { startLab } from '../start-lab.js';
 /** The lab that the tests of one file use one after the other. */
 export class SharedLab implements AsyncDisposable {
   readonly #options: LabOptions;
-  /** A test may time out while the lab starts. The next test and the cleanup then wait for that lab. */
+  /** A test may time out while the lab starts. The mutex makes the next test and the cleanup wait until that start has finished. */
   readonly #mutex = new Mutex();
   #lab: Lab | undefined;
 
@@ -14,7 +14,7 @@ export class SharedLab implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Returns the lab as it started. A lab that a test has broken beyond a reset is replaced, so that later tests do not fail too. */
+  /** Returns the lab in its initial state. If a test has broken the lab so that it cannot be reset, a new lab is started. */
   async next(): Promise<Lab> {
     await this.#mutex.acquire();
     try {

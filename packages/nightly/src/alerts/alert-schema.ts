@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** The JSON document that is posted to the webhook configured under `notify:`. */
+/**
+ * The JSON document that is posted to the webhook configured under `notify:`. It reports a finding (a diagnosed problem) of one cluster, or
+ * of a fleet (a group of clusters that are checked together).
+ */
 export const alertSchema = z.object({
   version: z.literal(1),
   kind: z

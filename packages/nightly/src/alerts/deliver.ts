@@ -6,11 +6,14 @@ import type { Outbox } from './outbox.js';
 /** The result of sending a run's alerts through one channel. */
 export interface Delivery {
   readonly sent: number;
-  /** One message for each distinct cause of failure. */
+  /** One message for each distinct cause of failure, followed by the channel's warnings. */
   readonly failures: readonly string[];
 }
 
-/** Returns whether further messages would fail too: the service is unreachable, rejects our login or rate-limits us. */
+/**
+ * Returns whether further messages would fail too. An error has no status if the service is unreachable or rejects our login, and it has
+ * `retryAfterMs` if the service rate-limits us.
+ */
 const isOutage = (error: unknown): error is ServiceError =>
   error instanceof ServiceError && (error.failure.status === undefined || error.failure.retryAfterMs !== undefined);
 
@@ -28,6 +31,7 @@ export async function deliver(
   let sent = 0;
   for (const alert of outbox.due) {
     try {
+      // After an outage, the remaining alerts fail with the same error, without being sent.
       if (outage !== undefined) throw outage;
       await withRetries(() => channel.send(alert, context, outbox.previous(alert)), limit);
     } catch (error) {

@@ -1,10 +1,11 @@
 import { type Finding, severityRank } from 'aisbf-check';
 import { changeLines } from 'aisbf-check/commands';
+import { uniqBy } from 'es-toolkit';
 import type { Episode } from '../history/episodes.js';
 import type { Alert, AlertKind } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-/** The period during which a cluster has a finding, or a fleet has a cause. Alerts report its start, changes and end. */
+/** The period during which a finding lasts, in one cluster or across a fleet of clusters. Alerts report its start, changes and end. */
 export interface AlertEpisode extends Episode {
   /** For a fleet: the time at which each cluster was first affected, in ISO 8601. */
   readonly starts?: readonly string[];
@@ -12,25 +13,31 @@ export interface AlertEpisode extends Episode {
 
 const HOUR_MS = 3_600_000;
 
-/** Returns whether the number of affected clusters has doubled since then. A cause that spreads through a fleet thus sends few messages. */
-function isSpreading(starts: readonly string[], since: string): boolean {
-  const joined = starts.filter((start) => start > since).length;
-  return joined > 0 && joined >= starts.length - joined;
+/**
+ * Returns whether the number of affected clusters has at least doubled since the last alert. This threshold keeps the messages few.
+ * @param starts the time at which each cluster was first affected
+ */
+function isSpreading(starts: readonly string[], lastAlertAt: string): boolean {
+  const newlyAffected = starts.filter((start) => start > lastAlertAt).length;
+  const previouslyAffected = starts.length - newlyAffected;
+  return newlyAffected > 0 && newlyAffected >= previouslyAffected;
 }
 
+/** Returns the kind of alert that an episode needs now, given the last alert about it, or undefined if it needs none. */
 function dueAlertKind(
   { until, severity, isWaived, starts = [] }: AlertEpisode,
-  last: SentAlert | undefined,
+  lastAlert: SentAlert | undefined,
   now: Date,
   remindAfterHours: number,
 ): AlertKind | undefined {
-  const isOpen = last !== undefined && last.kind !== 'resolved';
-  if (until !== null) return isOpen ? 'resolved' : undefined;
+  const isOpen = lastAlert !== undefined && lastAlert.kind !== 'resolved';
+  const hasEnded = until !== null;
+  if (hasEnded) return isOpen ? 'resolved' : undefined;
   if (isWaived) return undefined;
   if (!isOpen) return 'new';
-  if (severityRank(severity) > severityRank(last.severity)) return 'worse';
-  if (isSpreading(starts, last.at)) return 'spreading';
-  return now.getTime() - Date.parse(last.at) >= remindAfterHours * HOUR_MS ? 'reminder' : undefined;
+  if (severityRank(severity) > severityRank(lastAlert.severity)) return 'worse';
+  if (isSpreading(starts, lastAlert.at)) return 'spreading';
+  return now.getTime() - Date.parse(lastAlert.at) >= remindAfterHours * HOUR_MS ? 'reminder' : undefined;
 }
 
 /**
@@ -38,7 +45,7 @@ function dueAlertKind(
  *
  * @param episodes sorted so that the latest episode of each finding comes first
  * @param sent the alerts that this channel has accepted; a failed one is not included, so it is due again
- * @param findings the findings of the latest run, by fingerprint
+ * @param findings the findings of the latest run, by fingerprint (the key that identifies a finding across runs)
  */
 export function dueAlerts(
   cluster: string,
@@ -54,7 +61,7 @@ export function dueAlerts(
     readonly findings: ReadonlyMap<string, Pick<Finding, 'firstCheck' | 'next' | 'changes'>>;
   },
 ): readonly Alert[] {
-  const latest = episodes.filter(({ fingerprint }, index) => episodes.findIndex((one) => one.fingerprint === fingerprint) === index);
+  const latest = uniqBy(episodes, ({ fingerprint }) => fingerprint);
   return latest.flatMap((episode): readonly Alert[] => {
     const { fingerprint, title, severity, from: since, runs } = episode;
     const last = sent.find((one) => one.fingerprint === fingerprint);

@@ -3,34 +3,42 @@ import type { Io } from 'aisbf-check/commands';
 import { Redactor, secretsOf } from 'aisbf-check/runs';
 import { episodesOf } from '../history/episodes.js';
 import type { RunSubject } from '../history/series.js';
-import type { HistoryStore } from '../history/store.js';
+import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
 import { type DueFor, sendThroughAll } from './send-through-all.js';
 
 /** The latest run of a cluster. */
 export interface LatestRun {
   readonly cluster: Cluster;
+  /** The cluster's name and addresses and the run's filter, by which the history finds comparable runs. */
   readonly subject: RunSubject;
   readonly found: readonly Finding[];
   /** Warnings send messages only if they fail the run. */
   readonly failOn: 'error' | 'warning';
 }
 
-/** Returns the id of the finding whose waiver expired, given the fingerprint of a `waiver-expired` finding. Otherwise undefined. */
+/**
+ * A waiver makes a finding acceptable until a date. After that date, the run also has a `waiver-expired` finding. Given the fingerprint (the
+ * stable key) of such a finding, this returns the id of the finding that was waived. Otherwise it returns undefined.
+ */
 const expiredWaiverTarget = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
 /** Sends alerts for what changed through each channel under `notify:`. An expired waiver and the finding that it covered send one message. */
 export async function notifyOfChanges({ cluster, subject, found, failOn }: LatestRun, store: HistoryStore, io: Io): Promise<void> {
   const { notify } = cluster;
   if (notify === undefined) return;
-  // A filtered run (such as `--node`) has its own series, so its alerts are separate from those of the whole cluster.
+  // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
   const { id: name } = store.seriesOf(subject);
   const findings = new Map(found.map((finding) => [fingerprintOf(finding), finding]));
-  const unwaivedIds = new Set(found.flatMap(({ id, waived }) => (waived === null ? [id] : [])));
-  const episodes = episodesOf(store.runs(name, '')).filter(
-    ({ severity, fingerprint }) =>
-      (severity !== 'warning' || failOn === 'warning') && !unwaivedIds.has(expiredWaiverTarget(fingerprint) ?? ''),
-  );
+  const unwaivedIds = new Set(found.filter(({ waived }) => waived === null).map(({ id }) => id));
+  const duplicatesAnotherAlert = (fingerprint: string): boolean => {
+    const formerlyWaivedId = expiredWaiverTarget(fingerprint);
+    return formerlyWaivedId !== undefined && unwaivedIds.has(formerlyWaivedId);
+  };
+  // An episode is one continuous occurrence of a finding.
+  const episodes = episodesOf(store.runs(name, ALL_TIME))
+    .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
+    .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
   const { remindAfterHours } = notify;
   const dueFor: DueFor = (sent) => dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings });
   await sendThroughAll({ name, notify, redactor: new Redactor(secretsOf(cluster)) }, dueFor, store, io);

@@ -11,27 +11,39 @@ export type DueFor = (sent: readonly SentAlert[]) => readonly Alert[];
 export interface Outbox {
   /** Sorted with the most urgent first, because time may run out. */
   readonly due: readonly Alert[];
+  /** Returns the last alert about the same finding. */
   previous(alert: Alert): SentAlert | undefined;
+  /** Records that the channel accepted the alert. */
   accepted(alert: Alert): void;
+  /** Records that the alert could not be sent. */
   failed(alert: Alert): void;
 }
 
+const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved';
+/** Resolutions and reminders are sent after the other alerts. */
+const urgencyRank = ({ kind }: Alert): number => (kind === 'resolved' || kind === 'reminder' ? 1 : 0);
+
 /**
- * Opens a channel's outbox. An alert that failed stays due while its finding lasts. The failure is also stored, so that the resolution is always
- * sent: people then learn of the incident, and a page is resolved even if it arrived but its response was lost.
+ * Opens a channel's outbox. An alert that failed stays due while its finding lasts. Failures are stored too, so that the finding's resolution is
+ * sent in any case. People then learn of the incident, and a page that arrived despite the error is closed.
+ *
+ * `series` is the name under which the history keeps the cluster's runs, and `at` is the current time in ISO 8601.
  */
 export function openOutbox(
   store: HistoryStore,
   { series, channel, at }: { readonly series: string; readonly channel: string; readonly at: string },
   dueFor: DueFor,
 ): Outbox {
+  // The store keeps failed alerts under this pseudo-channel. An entry of the kind `resolved` there means that the failure is settled.
   const failedChannel = `${channel} (failed)`;
   const sent = store.alerts(series, channel);
-  const undelivered = store.alerts(series, failedChannel).filter(({ kind }) => kind !== 'resolved');
-  const due = uniqBy([...dueFor(sent), ...dueFor(undelivered).filter(({ kind }) => kind === 'resolved')], ({ fingerprint }) => fingerprint);
+  const undelivered = store.alerts(series, failedChannel).filter((alert) => !isResolution(alert));
+  const regularAlerts = dueFor(sent);
+  const resolutionsOfUndelivered = dueFor(undelivered).filter(isResolution);
+  const due = uniqBy([...regularAlerts, ...resolutionsOfUndelivered], ({ fingerprint }) => fingerprint);
   const sameFindingAs = (alert: Alert) => (one: SentAlert) => one.fingerprint === alert.fingerprint;
   return {
-    due: sortBy(due, [({ kind }) => Number(kind === 'resolved' || kind === 'reminder'), ({ severity }) => -severityRank(severity)]),
+    due: sortBy(due, [urgencyRank, ({ severity }) => -severityRank(severity)]),
     previous: (alert) => undelivered.find(sameFindingAs(alert)) ?? sent.find(sameFindingAs(alert)),
     accepted(alert) {
       store.addAlert(channel, { ...alert, at });

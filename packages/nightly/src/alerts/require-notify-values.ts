@@ -1,16 +1,24 @@
 import { type Cluster, ClusterFileError } from 'aisbf-check';
 import { notifySecrets } from 'aisbf-check/runs';
 
+/** Matches the NAME in a `${NAME}`. Such a reference stays in a URL if the variable is not set. */
+const UNEXPANDED_VARIABLE = /(?<=\$\{)\w+/g;
+const VARIABLE_NAME = /^\w+$/;
+
 /**
  * Verifies that the environment variables and files named under `notify:` exist. Only commands that notify need them, and call this before probing.
+ * @param file the configuration file to name in the error
  * @throws {ClusterFileError}
  */
 export function requireNotifyValues(notify: Cluster['notify'], file = ''): void {
   if (notify === undefined) return;
-  const secrets = notifySecrets(notify).flatMap((secret) => (secret.reveal() === '' ? [secret.name] : []));
-  const addresses = [notify.pagerduty?.url, notify.github?.api].flatMap((url) => url?.match(/(?<=\$\{)\w+/g) ?? []);
-  const reasons = [...new Set([...secrets, ...addresses])].map((name) =>
-    /^\w+$/.test(name) ? `the environment variable ${name} is not set` : `the file ${name} cannot be read`,
+  // A secret is named after its variable or file, and is empty if that is missing.
+  const missingSecrets = notifySecrets(notify)
+    .filter((secret) => secret.reveal() === '')
+    .map(({ name }) => name);
+  const missingInUrls = [notify.pagerduty?.url, notify.github?.api].flatMap((url) => url?.match(UNEXPANDED_VARIABLE) ?? []);
+  const reasons = [...new Set([...missingSecrets, ...missingInUrls])].map((name) =>
+    VARIABLE_NAME.test(name) ? `the environment variable ${name} is not set` : `the file ${name} cannot be read`,
   );
   if (reasons.length === 0) return;
   const summary = `Failed to read the notification settings: ${reasons.join('; ')}. Please provide the value, or remove its channel from notify.`;

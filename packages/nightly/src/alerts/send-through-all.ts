@@ -8,8 +8,9 @@ import { type DueFor, openOutbox } from './outbox.js';
 
 export type { DueFor };
 
-/** The notification settings of the cluster or fleet `name`. */
+/** The notification settings of a cluster, or of a fleet of clusters. */
 export interface NotifyTarget {
+  /** The name under which the history stores the sent alerts. */
   readonly name: string;
   readonly notify: NonNullable<Cluster['notify']>;
   readonly redactor: Redactor;

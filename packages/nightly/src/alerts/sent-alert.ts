@@ -3,9 +3,10 @@ import type { AlertKind } from './alert-schema.js';
 
 /** The last alert that was sent about a finding. */
 export interface SentAlert {
+  /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly kind: AlertKind;
   readonly severity: Finding['severity'];
-  /** ISO 8601. */
+  /** When the alert was sent, in ISO 8601. */
   readonly at: string;
 }

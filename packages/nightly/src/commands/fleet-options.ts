@@ -10,11 +10,15 @@ export interface FleetReport {
   readonly file: string;
 }
 
-/** Options of `fleet`. */
+/** Options of the `fleet` command, which diagnoses many clusters. */
 export interface FleetOptions extends UploadOptions {
+  /** The number of clusters that run at once. */
   readonly jobs: number;
+  /** The side effects that checks may have, such as spending money. */
   readonly allow?: readonly Allowance[];
+  /** The ids of the only checks to run. */
   readonly check?: readonly string[];
+  /** The ids of checks to leave out. */
   readonly skip?: readonly string[];
   readonly proxy?: string;
   readonly failOn: 'error' | 'warning';

@@ -20,8 +20,10 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { FleetOptions } from './fleet-options.js';
 
+// Implements the `fleet` command. A fleet file lists many clusters, and a run record is the file that stores one run of one cluster.
+
 const DEFAULT_COLUMNS = 100;
-/** `recordPath` puts run records in this folder, and `nightly` keeps the history there. */
+/** The default folder of run records and of the history database. */
 const REPORTS_FOLDER = 'reports';
 
 /** Adds the runs to the history, sends alerts for what changed, and uploads the records if requested. */
@@ -32,6 +34,7 @@ async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bu
     const record = clusterRun?.document.record ?? null;
     return clusterRun === undefined || record === null ? [] : [{ file: basename(record), summary: clusterRun.summary }];
   });
+  // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
   await learnAddresses(store, folder);
   store.add(runs);
   await notifyOfCauses(run, failOn, store, io);
@@ -39,7 +42,7 @@ async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bu
     await uploadRecords({ folder, files: runs.map(({ file }) => file), location: upload }, bucket, store, io);
 }
 
-/** Records from a bucket are downloaded here, so that `judge` and `reproduce` can read them. */
+/** Records from a bucket are downloaded to this folder, so that other commands can read them later. */
 const DOWNLOADS_FOLDER = join(REPORTS_FOLDER, 'from-s3');
 
 /** Returns the local folder for `--from`. For an S3 location, it first downloads the latest records. */
@@ -58,6 +61,7 @@ async function folderOf(from: string, io: Io): Promise<string> {
   return folder;
 }
 
+/** Returns the result of each cluster, from stored records (`--from`) or else from a new run. */
 async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: Io): Promise<readonly ClusterOutcome[]> {
   if (options.from !== undefined) return fromRecords(await folderOf(options.from, io), fleet?.members, options.failOn, io);
   if (fleet === undefined)
@@ -75,7 +79,7 @@ export async function fleet(file: string | undefined, options: FleetOptions, io:
   for (const { format, path } of reports) checkWritable('report', `--report ${format}=FILE`, path);
   // The bucket is opened before any probe, because the AWS SDK may not be installed.
   using bucket = options.upload === undefined ? undefined : await openBucket(options.upload, 'fleet --upload', io.env);
-  // An invalid --proxy would fail every cluster, so it is validated once here.
+  // An invalid --proxy would fail every cluster, so it is parsed once here, only to throw early.
   if (options.proxy !== undefined && options.proxy !== NO_PROXY_AT_ALL) saidProxy(options.proxy, io.env);
   const loadedFleet = file === undefined ? undefined : await loadFleet(file, io);
   if (options.from === undefined) requireNotifyValues(loadedFleet?.notify, file);
@@ -85,10 +89,12 @@ export async function fleet(file: string | undefined, options: FleetOptions, io:
     await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;
   for (const { format, path } of reports) {
+    // `runnable` puts `npx` before aisbf-check commands if the user needs it.
     await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));
     io.stderr.write(`${format} report ${shortPath(path, io.cwd)}\n`);
   }
-  const text = options.json ? json : fleetText(document, styleOf(takesColor(io.stdout, io.env)), io.stdout.columns ?? DEFAULT_COLUMNS);
+  const style = styleOf(takesColor(io.stdout, io.env));
+  const text = options.json ? json : fleetText(document, style, io.stdout.columns ?? DEFAULT_COLUMNS);
   io.stdout.write(text);
   io.end(document.exitCode);
 }

@@ -3,17 +3,18 @@ import type { Command } from 'commander';
 import { type FleetOptions, type FleetReport, FORMATS } from './fleet-options.js';
 import { uploadOption } from './upload-option.js';
 
-/** A run mostly waits for responses, but its evaluation needs a processor. */
+/** The default number of clusters that run at once. Runs mostly wait for responses, but evaluating them is CPU-bound. */
 const DEFAULT_JOBS = 4;
 
 /** Defines `fleet FILE`, which diagnoses many clusters and prints one table. */
 export function fleetCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
-  const toJobs = (text: string): number => {
+  const parseJobs = (text: string): number => {
     const jobs = Number(text);
     if (!Number.isInteger(jobs) || jobs < 1) throw new InvalidArgumentError('enter a number of clusters, such as 4.');
     return jobs;
   };
-  const toReports = (text: string, before: readonly FleetReport[] = []): readonly FleetReport[] => [
+  // Parses a value such as `html,json=out.json`. `before` holds the reports of earlier `--report` options.
+  const parseReports = (text: string, before: readonly FleetReport[] = []): readonly FleetReport[] => [
     ...before,
     ...list(text).map((word): FleetReport => {
       const [name, file = `reports/fleet.${name}`] = word.split('=');
@@ -25,7 +26,7 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
   return new Command('fleet')
     .description('diagnose many clusters: one table, and each cause once for all clusters that have it')
     .argument('[file]', 'fleet file: the clusters and their labels (default with --from: every cluster that has a record there)')
-    .option('--jobs <n>', 'clusters that run at once', toJobs, DEFAULT_JOBS)
+    .option('--jobs <n>', 'clusters that run at once', parseJobs, DEFAULT_JOBS)
     .addOption(proxyOption())
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm; where the fleet file does not say otherwise', allowances)
     .option('--check <ids>', 'only these checks', list)
@@ -36,7 +37,7 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
       new Option('--fail-on <severity>', 'lowest severity that makes the command exit 1').choices(['error', 'warning']).default('error'),
     )
     .option('--json', 'print one JSON document on stdout instead of the table')
-    .option('--report <formats>', 'files to write beside the table: html, json, or html=FILE,json=FILE', toReports)
+    .option('--report <formats>', 'files to write beside the table: html, json, or html=FILE,json=FILE', parseReports)
     .addOption(uploadOption({ Option, InvalidArgumentError }))
     .action(async (file: string | undefined, options: FleetOptions) => {
       const { fleet } = await import('./fleet-run.js');

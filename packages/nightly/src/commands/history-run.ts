@@ -8,24 +8,28 @@ import { mainSeries } from '../history/main-series.js';
 import { newRecordsIn } from '../history/new-records.js';
 import { HistoryStore } from '../history/store.js';
 
-/** Options of `history`; `since` and `keep` are days. */
+/** Options of the `history` command, which shows how findings developed over many runs. */
 export interface HistoryOptions {
   readonly clusterName?: string;
+  /** Only the runs of this many days are shown. */
   readonly since: number;
+  /** Runs that are older than this many days are removed from the history. */
   readonly keep?: number;
   readonly json?: true;
 }
 
-/** Adds the folder's new records and returns their number. The checks are imported only if needed, because that is slower than reading the history. */
+/** Adds the folder's new run records to the history and returns their number. The checks are slow to import, so that happens only if needed. */
 async function addNewRecords(store: HistoryStore, folder: string, io: Io): Promise<number> {
   if ((await newRecordsIn(folder, store)).length === 0) return 0;
   const [{ addRecords }, { checksHere }] = await Promise.all([import('../history/add-records.js'), import('aisbf-check/runs')]);
-  const { added, unreadable } = await addRecords(store, folder, await checksHere(undefined, io));
+  // Without a `--cluster` option, `checksHere` loads the built-in checks and those beside the default cluster file.
+  const clusterOption = undefined;
+  const { added, unreadable } = await addRecords(store, folder, await checksHere(clusterOption, io));
   for (const { why } of unreadable) io.stderr.write(`${why}\n`);
   return added;
 }
 
-/** Adds new records of a folder to its history and prints what happened. */
+/** Prints the history in a folder or history file. For a folder, it first adds the new run records. */
 export async function history(path: string, { clusterName, since, keep, json }: HistoryOptions, io: Io): Promise<void> {
   const absolutePath = resolve(io.cwd, path);
   if (!existsSync(absolutePath))
@@ -36,15 +40,16 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
   io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);
   const cutoff = daysBefore(io.now(), since);
+  // A series is the runs of one cluster with the same filter.
   const allSeries = store.series(cutoff);
   const id = clusterName ?? (await mainSeries(store, allSeries, io))?.id;
-  const found = id === undefined ? undefined : historyOf(store, id, cutoff);
-  if (found === undefined) {
+  const seriesHistory = id === undefined ? undefined : historyOf(store, id, cutoff);
+  if (seriesHistory === undefined) {
     const whose = clusterName === undefined ? '' : ` of ${clusterName}`;
     const known = allSeries.length === 0 ? '' : `, or one of its clusters: ${allSeries.map((one) => one.id).join(', ')}`;
     throw new UsageError(
       `Failed to show a history: ${path} has no run${whose} in the last ${since} days. Please name another folder, or --since${known}.`,
     );
   }
-  io.stdout.write(json ? `${JSON.stringify({ version: 1, ...found }, null, 2)}\n` : terminalText(historyText(found)));
+  io.stdout.write(json ? `${JSON.stringify({ version: 1, ...seriesHistory }, null, 2)}\n` : terminalText(historyText(seriesHistory)));
 }

@@ -13,5 +13,5 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   watchCommand(kit),
 ];
 
-/** This package has no requirements of the machine, so it never reports a problem. */
+/** Every package of commands exports this hook to report what the machine lacks. This package needs nothing. */
 export const examine = async (): Promise<readonly Complaint[]> => [];

@@ -16,9 +16,14 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
+// Implements the `nightly` command. Each run is saved in a file, its "record". The history database lies beside the records and groups runs
+// into series: the runs of one cluster with the same filter.
+
 const historyFile = (record: string): string => join(dirname(record), 'history.sqlite');
 
 const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
+/** As the target of a report, this means stdout. */
+const STDOUT_TARGET = '-';
 
 /** Adds an HTML report to the options of `diagnose` unless one was requested. `target` is its default path. */
 function withHtmlReport({ report = [], ...options }: RunCommandOptions, target: string): RunCommandOptions {
@@ -40,6 +45,7 @@ interface FinishedRun {
 /** Adds a run to the history next to its record. @returns the history as a section of the HTML report */
 async function addToHistory({ record, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
   using store = new HistoryStore(historyFile(record));
+  // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
   await addRecords(store, dirname(record), await checksHere(options.cluster, io));
   const since = daysBefore(io.now(), HISTORY_DAYS);
   const { id } = store.seriesOf(subjectOfRun(result.view.record, checks));
@@ -51,22 +57,29 @@ async function addToHistory({ record, checks, result }: FinishedRun, options: Ru
 export async function nightly({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
   // The bucket is opened before any probe, because the AWS SDK may not be installed.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
+  // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
   requireNotifyValues(cluster.notify, cluster.file);
-  const scope = scopeOf(narrowedBy(select(checks, cluster, options), options.vantage), checks);
+  const selection = select(checks, cluster, options);
+  // The scope is the run's filter as text, such as `--node aisbf-3`. The vantage (where the run is made from) is part of it.
+  const scope = scopeOf(narrowedBy(selection, options.vantage), checks);
   const subject = { name: cluster.name, addresses: addressesOf(cluster), scope };
+  // `--plan` only lists the probes, so there is no record.
   const record = options.plan ? undefined : recordPath(options.record, cluster, io);
-  const page = record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
-  const runOptions = withHtmlReport(options, page);
+  const htmlReportPath =
+    record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
+  const runOptions = withHtmlReport(options, htmlReportPath);
   let found: readonly Finding[] | undefined;
+  // The callback receives the finished run, and returns extra sections for the HTML report.
   await diagnose({ ...runOptions, ...(record === undefined ? {} : { record }) }, io, async (result) => {
     found = result.document.findings;
     return record === undefined ? [] : bestEffort(io, () => addToHistory({ record, checks, result }, options, io), []);
   });
   if (found === undefined) return;
-  for (const { format, target } of runOptions.report ?? [])
-    if (format === HTML_REPORT.format && target !== undefined && target !== '-')
-      io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
+  for (const { format, target } of runOptions.report ?? []) {
+    const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET;
+    if (format === HTML_REPORT.format && isWrittenToFile) io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
+  }
   if (record === undefined) return;
   const result = { cluster, subject, found, failOn: options.failOn };
   const notify = async () => {
@@ -75,9 +88,9 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
   };
   await bestEffort(io, notify, undefined);
   if (upload === undefined || bucket === undefined) return;
-  const send = async () => {
+  const uploadRecord = async () => {
     using store = new HistoryStore(historyFile(record));
     await uploadRecords({ folder: dirname(record), files: [basename(record)], location: upload }, bucket, store, io);
   };
-  await bestEffort(io, send, undefined);
+  await bestEffort(io, uploadRecord, undefined);
 }

@@ -11,8 +11,8 @@ export interface UploadOptions {
 export const uploadOption = ({ Option, InvalidArgumentError }: Pick<CommandKit, 'Option' | 'InvalidArgumentError'>): Option =>
   new Option('--upload <place>', 'also send run records to S3 or storage like it: s3://BUCKET/PREFIX, with the AWS variables').argParser(
     (text): S3Location => {
-      const place = parseS3Location(text);
-      if (place === undefined) throw new InvalidArgumentError('write s3://BUCKET or s3://BUCKET/PREFIX.');
-      return place;
+      const location = parseS3Location(text);
+      if (location === undefined) throw new InvalidArgumentError('write s3://BUCKET or s3://BUCKET/PREFIX.');
+      return location;
     },
   );

@@ -34,6 +34,7 @@ interface FinishedRun {
   readonly known: ClusterState;
 }
 
+/** Deletes the file in which a run was saved (its "record"). */
 const removeRecord = async ({ recordPath: path }: RunChecksResult): Promise<void> => {
   if (path !== undefined) await rm(path, { force: true });
 };
@@ -43,6 +44,7 @@ const removeRecord = async ({ recordPath: path }: RunChecksResult): Promise<void
  * Exits with the code of the last run that was not interrupted.
  */
 export async function watch(options: WatchOptions, io: Io): Promise<void> {
+  // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, allow: options.allow, proxy: options.proxy, env: io.env });
   const selected = select(checks, cluster, options);
   let nextRunAt = Date.now();
@@ -52,7 +54,8 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   const screen = screenOf(io);
   const log = new WatchLog(screen.say, io.now);
   let last: FinishedRun | undefined;
-  let [spent, runs] = [NOTHING_SPENT, 0];
+  let spent = NOTHING_SPENT;
+  let runs = 0;
   screen.say([`${clockTime(io.now())}  watching ${cluster.name}`]);
   while (nextRunAt < endsAt) {
     await sleepUntil(nextRunAt, signal);
@@ -66,6 +69,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       ...selected,
       record,
       signal,
+      // Checks report the test data that they create, so that leftovers can be listed after an interruption.
       onTestData: interrupt.onTestData,
       first: options.first,
       onFinding: (finding) => log.found(finding),
@@ -81,12 +85,14 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     }
     const state = clusterStateOf(result.view);
     log.ended(result, last === undefined ? [] : changesBetween(last.known, state));
-    // The last passing run's record is kept, because the `changes` command compares with it.
-    const wasLastGreen = last?.result.document.exitCode === 0 && result.document.exitCode !== 0;
-    if (last !== undefined && !last.hasChanges && !wasLastGreen) await removeRecord(last.result);
+    // The last passing run's record is kept too, because the `changes` command compares later runs with it.
+    const wasLastPassingRun = last?.result.document.exitCode === 0 && result.document.exitCode !== 0;
+    const keepsPreviousRecord = last?.hasChanges === true || wasLastPassingRun;
+    if (last !== undefined && !keepsPreviousRecord) await removeRecord(last.result);
     last = { result, hasChanges: log.lines > linesBefore, known: updatedState(last?.known, state) };
     nextRunAt = Math.max(Date.now(), nextRunAt + options.every);
-    screen.show(`${renderStatus(result, io)}\n${nextRunAt < endsAt ? `next run ${clockTime(new Date(nextRunAt))}; Ctrl-C ends` : ''}`);
+    const footer = nextRunAt < endsAt ? `next run ${clockTime(new Date(nextRunAt))}; Ctrl-C ends` : '';
+    screen.show(`${renderStatus(result, io)}\n${footer}`);
   }
   if (last !== undefined) screen.show(renderStatus(last.result, io));
   screen.end();

@@ -5,6 +5,8 @@ import type { Episode } from '../history/episodes.js';
 import { causeKey, nodesIn } from './cause-key.js';
 import { sharedTitle } from './shared-title.js';
 
+// A fleet is a group of clusters. A "cause" is a finding that is the same in several of them, apart from the names of nodes.
+
 /** The episodes of one cluster, latest first. An episode is one continuous occurrence of a finding. */
 export interface ClusterEpisodes {
   readonly cluster: string;
@@ -21,23 +23,28 @@ interface ClusterEpisode extends Episode {
   readonly cluster: string;
 }
 
-const sorted = (times: readonly string[]): readonly string[] => times.toSorted();
+const earliest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted()[0];
+const latest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted().at(-1);
 
+/** Merges the episodes of one cause, of which there is at least one. */
 function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisode {
   const open = all.filter(({ until }) => until === null);
   const unwaived = open.filter(({ isWaived }) => !isWaived);
-  // Clusters in which the cause is resolved or waived count only if there are no others.
-  const relevant = unwaived.length > 0 ? unwaived : open.length > 0 ? open : all;
+  // Clusters in which the cause is resolved or waived (accepted by the user) count only if there are no others.
+  const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? all;
+  const endTimes = all.map(({ until }) => until).filter((until) => until !== null);
   const clusters = relevant.map(({ cluster }) => cluster);
   const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesIn(episode.fingerprint) })));
   return {
     fingerprint: key,
     title: `${title} (${clusters.length === 1 ? clusters[0] : `${clusters.length} clusters`})`,
     severity: maxBy(relevant, ({ severity }) => severityRank(severity))?.severity ?? 'error',
-    from: sorted(relevant.map(({ from }) => from))[0] ?? '',
-    seen: sorted(relevant.map(({ seen }) => seen)).at(-1) ?? '',
-    until: open.length > 0 ? null : (sorted(all.flatMap(({ until }) => until ?? [])).at(-1) ?? null),
+    from: earliest(relevant.map(({ from }) => from)) ?? '',
+    // `seen` is the time of the last run with the finding.
+    seen: latest(relevant.map(({ seen }) => seen)) ?? '',
+    until: open.length > 0 ? null : (latest(endTimes) ?? null),
     runs: Math.max(...relevant.map(({ runs }) => runs)),
+    // Earlier episodes are not counted for a fleet.
     before: 0,
     isWaived: open.length > 0 && unwaived.length === 0,
     clusters,

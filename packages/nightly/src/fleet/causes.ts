@@ -6,28 +6,35 @@ import { correlationsOf } from './correlation.js';
 import type { FleetCause } from './fleet-document-schema.js';
 import { sharedTitle } from './shared-title.js';
 
+// A "cause" groups the findings that are the same in several clusters of a fleet. A finding is "waived" if the user has accepted it.
+
 interface ClusterFinding {
   readonly cluster: string;
   readonly finding: Finding;
 }
 
-const suspectedNodes = ({ culprits }: Finding): string[] => culprits.flatMap(({ factor, level }) => (factor === 'node' ? [level] : []));
+/** Returns the nodes that a finding blames. Each culprit has a kind (`factor`) and a name (`level`). */
+const suspectedNodes = ({ culprits }: Finding): string[] => culprits.filter(({ factor }) => factor === 'node').map(({ level }) => level);
 
 const isUnwaived = ({ finding }: ClusterFinding): boolean => finding.waived === null;
 
 /** Returns whether any of these checks passed or failed in a run. A finding without checks concerns the cluster file, which is always evaluated. */
 const hasEvaluated = ({ checks }: Document, wanted: ReadonlySet<string>): boolean =>
-  wanted.size === 0 || checks.some(({ id, cells }) => wanted.has(id) && cells.pass + cells.fail > 0);
+  wanted.size === 0 || checks.some(({ id, cells: testCaseCounts }) => wanted.has(id) && testCaseCounts.pass + testCaseCounts.fail > 0);
 
+/** Summarises the findings that share a key. */
 function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {
   // The cause is described by its most severe finding that is not waived.
   const sorted = orderBy(found, [isUnwaived, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
   const [first] = sorted;
   if (first === undefined) throw new Error('Failed to group findings: there is none. Please report this.');
   const { finding } = first;
-  const names = new Set(found.map(({ cluster }) => cluster));
+  const affectedClusters = new Set(found.map(({ cluster }) => cluster));
   const checks = new Set(found.flatMap((one) => one.finding.checks));
-  const evaluated = outcomes.filter(({ cluster, run }) => names.has(cluster) || (run !== undefined && hasEvaluated(run.document, checks)));
+  // Only clusters in which the cause could have been detected are compared.
+  const evaluated = outcomes.filter(
+    ({ cluster, run }) => affectedClusters.has(cluster) || (run !== undefined && hasEvaluated(run.document, checks)),
+  );
   return {
     key,
     finding: finding.id,
@@ -41,7 +48,7 @@ function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readon
       isWaived: !isUnwaived(member),
     })),
     evaluated: evaluated.length,
-    correlations: correlationsOf(evaluated.map(({ cluster, labels }) => ({ labels, isAffected: names.has(cluster) }))),
+    correlations: correlationsOf(evaluated.map(({ cluster, labels }) => ({ labels, isAffected: affectedClusters.has(cluster) }))),
     firstCheck: finding.firstCheck,
     next: finding.next,
   };

@@ -6,25 +6,28 @@ import type { ClusterRun } from './cluster-outcome.js';
 export interface ClusterJob {
   readonly file: string;
   readonly name: string;
-  /** Replaces the permissions of the cluster file. */
+  /** The side effects that checks may have. They replace the permissions of the cluster file. */
   readonly only?: readonly Allowance[] | undefined;
   /** Adds to the permissions of the cluster file. */
   readonly allow?: readonly Allowance[];
+  /** The ids of the only checks to run. */
   readonly check?: readonly string[];
+  /** The ids of checks to leave out. */
   readonly skip?: readonly string[];
   /** The value of `--proxy`. */
   readonly proxy?: string;
+  /** The path of the file in which the run is saved. */
   readonly record?: string | undefined;
   readonly failOn: 'error' | 'warning';
   readonly timeoutMs?: number | undefined;
-  /** ISO 8601. */
+  /** The current time, in ISO 8601. */
   readonly now: string;
 }
 
 /** The child process's final message. */
 export type ClusterJobResult = { readonly run: ClusterRun } | { readonly failure: string };
 
-/** The process also reports its test data as it goes, so that the main process can print what stays behind. */
+/** Any message of the child process. It reports the test data that it creates, so that the main process can list leftovers in the cluster. */
 export type ClusterMessage = ClusterJobResult | { readonly testData: TestDataEvent };
 
 /** This message ends a run early. The child process cleans up its test data and evaluates the results so far. */

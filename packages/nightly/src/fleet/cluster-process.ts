@@ -7,13 +7,15 @@ import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAG
 // This program runs one cluster of a fleet. A separate process isolates crashes, and keeps the evaluation of other clusters from distorting its timings.
 
 const interruption = new AbortController();
-const end = (): void => interruption.abort('interrupted');
+const interruptRun = (): void => interruption.abort('interrupted');
 
-/** The callback also receives the error of a closed channel, which would otherwise crash the process before it has cleaned up. */
+/** Sends a message to the main process. There is always a callback, because without one a closed channel would crash this process. */
 const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
 
 async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
+  // `subjectOf` loads the cluster file and its checks.
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
+  // The permissions in `job.only` replace those of the cluster file.
   const cluster = { ...declared, name: job.name, allow: job.only ?? declared.allow };
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
@@ -27,16 +29,17 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;
+  // The run detects which AISBF release the nodes have, and stores it under `decided`.
   const release = view.record.decided?.release;
   return { run: { document, summary: summaryOf(assessment, checks), release } };
 }
 
-// A signal can reach the whole process group. Only the main process forces an exit, and this one cleans up even then.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end);
-process.on('disconnect', end);
+// A signal can reach the whole process group. This process never exits on one: it ends the run early and removes its test data.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interruptRun);
+process.on('disconnect', interruptRun);
 process.on('message', (message: ClusterJob | typeof END_MESSAGE) => {
-  if (message === END_MESSAGE) return end();
+  if (message === END_MESSAGE) return interruptRun();
   runJob(message)
     .catch((error: unknown): ClusterJobResult => ({ failure: messageOf(error) }))
-    .then((answer) => send(answer, () => process.connected && process.disconnect()));
+    .then((result) => send(result, () => process.connected && process.disconnect()));
 });

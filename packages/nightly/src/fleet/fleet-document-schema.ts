@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
+// The JSON result of a fleet (a group of clusters). A "cause" groups the findings that are the same in several clusters.
+
 const count = z.int().min(0);
+/** `affected` clusters have the cause, out of a total of `of`. */
 const counts = z.looseObject({ affected: count, of: count });
 const severity = z.enum(['critical', 'error', 'warning']);
 
@@ -61,5 +64,5 @@ type DeepReadonly<T> = T extends readonly (infer U)[]
 export type FleetDocument = DeepReadonly<z.infer<typeof fleetDocumentSchema>>;
 export type ClusterRow = FleetDocument['clusters'][number];
 export type FleetCause = FleetDocument['causes'][number];
-/** Clusters with some labels have a cause, and others do not. */
+/** A set of labels, such as `region eu`, that separates the clusters with a cause from those without it. */
 export type Correlation = FleetCause['correlations'][number];

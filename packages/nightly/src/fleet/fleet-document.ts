@@ -2,7 +2,7 @@ import { causesOf } from './causes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
-/** Verdicts in sort order, worst first. */
+/** The overall results that a cluster can have, worst first. */
 const VERDICTS = ['fail', 'not-run', 'unknown', 'warn', 'pass'] as const;
 
 function rowOf({ cluster, labels, run, failure }: ClusterOutcome, causes: readonly FleetCause[]): ClusterRow {
@@ -22,14 +22,15 @@ function overallVerdict(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdi
   return { verdict: results.has('warn') ? 'warn' : 'pass', exitCode: 0 };
 }
 
-/** Combines the results of a fleet's clusters into one document. It is pure: the same runs give the same document. */
+/** Combines the results of a fleet's clusters into one document. Findings that several clusters share are listed once, as "causes". */
 export function fleetDocument(fleet: string, outcomes: readonly ClusterOutcome[]): FleetDocument {
   // The numeric comparison sorts eu-2 before eu-10.
   const sorted = outcomes.toSorted((a, b) => a.cluster.localeCompare(b.cluster, 'en', { numeric: true }));
   const causes = causesOf(sorted);
   const rows = sorted.map((outcome) => rowOf(outcome, causes));
-  const clusters = rows.toSorted(
-    (a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) || (a.causes[0] ?? 0) - (b.causes[0] ?? 0),
-  );
+  const verdictRank = ({ verdict }: ClusterRow): number => VERDICTS.indexOf(verdict);
+  // Causes are sorted by severity, so a lower index is worse.
+  const worstCauseIndex = (row: ClusterRow): number => row.causes[0] ?? 0;
+  const clusters = rows.toSorted((a, b) => verdictRank(a) - verdictRank(b) || worstCauseIndex(a) - worstCauseIndex(b));
   return { version: 1, fleet, ...overallVerdict(rows), clusters, causes };
 }

@@ -11,9 +11,13 @@ const labels = z
   .record(text, z.union([z.string(), z.number(), z.boolean()]).transform(String))
   .describe('Any names, such as region, stage or customer. The report shows which labels a cause correlates with.');
 
+/** The side effects that checks may be permitted: spending money, changing data, and harming the cluster. */
 const allowance = z.enum(['spends', 'mutates', 'harm']);
 
-/** Returns the schema of a fleet file. Patterns are expanded during parsing, so that one without matches is reported with its line number. */
+/**
+ * Returns the schema of a fleet file, which lists clusters to check together. Patterns are expanded during parsing, so that one without matches is
+ * reported with its line number. The first parameter holds the schemas that fleet files share with cluster files.
+ */
 export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) {
   const files = text
     .describe('A cluster file, or a pattern such as clusters/eu/*.yaml, relative to the folder of this file.')
@@ -36,11 +40,11 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
       message: 'the pattern names several files, which cannot all have this name',
     })
     .refine(({ name, file }) => name !== undefined || file !== undefined, 'add file, or name if its records come from elsewhere');
+  // A plain path or pattern is short for an entry without labels.
+  const shortEntry = files.transform((file): z.output<typeof entry> => ({ file, labels: {} }));
   return z.strictObject({
     name: text.default('fleet').describe('The name of the fleet in messages.'),
-    clusters: z
-      .array(z.union([entry, files.transform((file): z.output<typeof entry> => ({ file, labels: {} }))]))
-      .min(1, 'list at least one cluster'),
+    clusters: z.array(z.union([entry, shortEntry])).min(1, 'list at least one cluster'),
     notify: optional(notify.describe('Who is notified of new and resolved causes: once for each cause, not for each cluster.')),
   });
 }

@@ -6,6 +6,7 @@ import { clusterWords, correlationWords, fleetHeadline, labelsOf, RESULT_WORDS, 
 
 type Markup = ReturnType<typeof html>;
 
+/** The CSS class for each overall result of a cluster. */
 const VERDICT_CLASSES: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'pass',
   warn: 'warning',
@@ -14,24 +15,26 @@ const VERDICT_CLASSES: Readonly<Record<ClusterRow['verdict'], string>> = {
   'not-run': 'unknown',
 };
 
+/** Renders a cause: a finding that is listed once for all clusters that have it. */
 function causeSection(cause: FleetCause, index: number): Markup {
   const kind = isWaived(cause) ? 'waived' : cause.severity;
-  const fields: readonly (readonly [string, string | Markup])[] = [
-    ['clusters', clusterWords(cause, cause.clusters.length)],
-    ...cause.correlations.map((one) => ['correlates', `with ${correlationWords(one)}`] as const),
-    ['first check', cause.firstCheck],
-    ['next', html`<pre>${cause.next}</pre>`],
-    ['explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`],
+  const field = (name: string, value: string | Markup): Markup => html`<dt>${name}</dt><dd>${value}</dd>`;
+  const rows = [
+    field('clusters', clusterWords(cause, cause.clusters.length)),
+    ...cause.correlations.map((correlation) => field('correlates', `with ${correlationWords(correlation)}`)),
+    field('first check', cause.firstCheck),
+    field('next', html`<pre>${cause.next}</pre>`),
+    field('explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`),
   ];
-  const rows = fields.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
   return html`<article class="${kind}" id="cause-${index + 1}"><h2><span class="${kind}">#${index + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;
 }
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {
+  // Each label whose value differs between the clusters gets a column.
   const { columns } = labelsOf(clusters);
   const rows = clusters.map((row) => {
     const { cluster, verdict, causes, reason, record } = row;
-    const links = causes.map((at) => html`<a href="#cause-${at + 1}">#${at + 1}</a> `);
+    const links = causes.map((index) => html`<a href="#cause-${index + 1}">#${index + 1}</a> `);
     const cells = columns.map((label) => html`<td>${shownLabels(row)[label] ?? ''}</td>`);
     return html`<tr><th scope="row">${cluster}</th><td class="${VERDICT_CLASSES[verdict]}">${RESULT_WORDS[verdict]}</td>${cells}<td>${links}${reasonWords(reason)}</td><td><code>${record ?? ''}</code></td></tr>`;
   });

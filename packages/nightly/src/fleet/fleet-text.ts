@@ -3,7 +3,9 @@ import { plainTable, wrap } from 'aisbf-check/runs';
 import { isWaived } from './causes.js';
 import type { ClusterRow, Correlation, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
-/** The label of each verdict in tables. */
+// Formats the result of a fleet (a group of clusters) for the terminal. A "cause" is a finding that is listed once for all clusters with it.
+
+/** The word that tables show for each overall result of a cluster. */
 export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'PASS',
   warn: 'WARN',
@@ -11,21 +13,23 @@ export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   unknown: 'INCONCLUSIVE',
   'not-run': 'NOT RUN',
 };
-const LABEL_WIDTH = 13;
+/** The width of a field's name, such as `first check`, in the description of a cause. */
+const FIELD_NAME_WIDTH = 13;
 /** The text names at most this many clusters for a cause. The JSON document has all. */
 const MAX_CLUSTERS = 12;
 
 /** Reduces a reason to one line. A multi-line reason starts with a count of problems, so its second line is used. */
 export const reasonWords = (reason: string | null): string => (reason?.split('\n')[1] ?? reason ?? '').trim();
 
-const causeNumber = (at: number): string => `#${at + 1}`;
+const causeNumber = (index: number): string => `#${index + 1}`;
 
 /** The name of an extra label with the date of the run, which matters because stored runs may be old. */
+const ISO_DATE_LENGTH = 'YYYY-MM-DD'.length;
 const DATE_LABEL = 'run of';
 
 /** Returns a cluster's labels, plus the date of its run. */
 export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
-  at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, 10) };
+  at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
 /** Splits the labels into those whose values differ between clusters, which become columns, and those with a single value. */
 export function labelsOf(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
@@ -49,12 +53,12 @@ function tableOf({ clusters }: FleetDocument): string {
   return common.length === 0 ? table : `${table}\n\n  all: ${common.join(', ')}`;
 }
 
-const join = (labels: readonly string[]): string => labels.join(' and ');
+const joinWithAnd = (labels: readonly string[]): string => labels.join(' and ');
 
 /** Formats a correlation, such as `region eu: 12 of 12 clusters; 0 of 38 others`. */
 export function correlationWords({ labels, alternatives, inside, outside }: Correlation): string {
-  const others = alternatives.map((one) => ` (or ${join(one)}: the same clusters)`).join('');
-  return `${join(labels)}${others}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
+  const others = alternatives.map((one) => ` (or ${joinWithAnd(one)}: the same clusters)`).join('');
+  return `${joinWithAnd(labels)}${others}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
 }
 
 /** Lists the clusters that have a cause, such as `12 of 50: eu-1 (n3), eu-2 (west)`. */
@@ -62,17 +66,24 @@ export function clusterWords({ clusters, evaluated }: FleetCause, maxNames = MAX
   // If the affected nodes have the same names everywhere, the title already names them.
   const nodesDiffer = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
   const names = clusters.map(({ cluster, nodes, isWaived: waived }) => {
-    const more = [...(nodesDiffer ? nodes : []), ...(waived ? ['waived'] : [])];
-    return more.length === 0 ? cluster : `${cluster} (${more.join(', ')})`;
+    const notes = [...(nodesDiffer ? nodes : []), ...(waived ? ['waived'] : [])];
+    return notes.length === 0 ? cluster : `${cluster} (${notes.join(', ')})`;
   });
   const hidden = names.length - maxNames;
   return `${names.length} of ${evaluated}: ${names.slice(0, maxNames).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }
 
+function colourFor(severity: FleetCause['severity'] | 'waived', style: Style) {
+  if (severity === 'waived') return style.dim;
+  return severity === 'warning' ? style.yellow : style.red;
+}
+
 function causeText(cause: FleetCause, index: number, style: Style, width: number): string {
   const severity = isWaived(cause) ? 'waived' : cause.severity;
-  const paint = severity === 'waived' ? style.dim : severity === 'warning' ? style.yellow : style.red;
-  const field = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`;
+  const paint = colourFor(severity, style);
+  const field = (label: string, text: string): string =>
+    `  ${style.dim(label.padEnd(FIELD_NAME_WIDTH))}${wrap(text, width, FIELD_NAME_WIDTH + 2)}`;
+  // The advice applies to the first cluster, which is named if there are several.
   const clusterSuffix = cause.clusters.length === 1 ? '' : ` (${cause.clusters[0]?.cluster})`;
   return [
     `${causeNumber(index)}  ${paint(style.bold(severity.toUpperCase()))}  ${style.bold(cause.title)}`,
@@ -80,8 +91,8 @@ function causeText(cause: FleetCause, index: number, style: Style, width: number
     ...cause.correlations.map((one) => field('correlates', `with ${correlationWords(one)}`)),
     field('first check', `${cause.firstCheck}${clusterSuffix}`),
     // The command is not wrapped, so that it can be copied.
-    `  ${style.dim('next'.padEnd(LABEL_WIDTH))}${style.cyan(cause.next)}`,
-    `  ${style.dim('explain'.padEnd(LABEL_WIDTH))}aisbf-check explain ${cause.finding}`,
+    `  ${style.dim('next'.padEnd(FIELD_NAME_WIDTH))}${style.cyan(cause.next)}`,
+    `  ${style.dim('explain'.padEnd(FIELD_NAME_WIDTH))}aisbf-check explain ${cause.finding}`,
   ].join('\n');
 }
 
@@ -99,6 +110,6 @@ export function fleetHeadline({ verdict, clusters, causes }: FleetDocument): str
 
 /** Formats the terminal report: a line for each cluster, each cause once, and the summary last, where it stays visible. It ends with a newline. */
 export function fleetText(document: FleetDocument, style: Style, width: number): string {
-  const causes = document.causes.map((cause, at) => causeText(cause, at, style, width));
+  const causes = document.causes.map((cause, index) => causeText(cause, index, style, width));
   return terminalText(`${[tableOf(document), ...causes, fleetHeadline(document)].join('\n\n')}\n`);
 }

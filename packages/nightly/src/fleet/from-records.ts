@@ -7,8 +7,10 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
 import type { Member } from './load-fleet.js';
 
+/** A cluster from the fleet file, or one of which only the name is known, from its run records (the files in which runs are saved). */
 type KnownCluster = Pick<Member, 'name' | 'labels'> & Partial<Pick<Member, 'file' | 'addresses'>>;
 
+/** Evaluates the latest of a cluster's runs. Any error becomes the cluster's `failure`. */
 async function outcomeOf(
   { name: cluster, labels, file, addresses = [] }: KnownCluster,
   runs: readonly StoredRun[],
@@ -19,8 +21,10 @@ async function outcomeOf(
     const record = await latestRun(runs, addresses);
     if (record === undefined) return { cluster, labels, failure: 'it has no run record there' };
     const stored = await readNamedRecord(record.path, io.cwd);
+    // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
     const checks = await checksHere(file, io);
     const assessment = assess(stored, checks, { now: io.now(), failOn, recordPath: shortPath(record.path, io.cwd) });
+    // `decided` holds what the run detected about the cluster.
     const release = stored.decided?.release;
     const { environment } = stored.started.cluster;
     return {
@@ -50,11 +54,10 @@ export async function fromRecords(
       cause,
     });
   });
-  const known =
-    members ??
-    Object.keys(records)
-      .toSorted()
-      .map((name) => ({ name, labels: {} }));
+  const recordedClusters = Object.keys(records)
+    .toSorted()
+    .map((name) => ({ name, labels: {} }));
+  const known = members ?? recordedClusters;
   if (known.length === 0)
     throw new UsageError(`Failed to read the run records in ${folder}: there is none. Please name a folder that has some.`);
   const outcomes: ClusterOutcome[] = [];

@@ -5,19 +5,19 @@ import { addressesOf, readStart } from 'aisbf-check/runs';
 import { groupBy, orderBy } from 'es-toolkit';
 import { isLocal } from '../history/is-local.js';
 
-/** The facts from the first line of a run record. */
+/** The facts from the first line of a run record, the file in which a run is saved. */
 export interface StoredRun {
   readonly path: string;
   /** The name of the run's cluster. */
   readonly name: string;
   readonly addresses: readonly string[];
-  /** ISO 8601. */
+  /** The start of the run, in ISO 8601. */
   readonly at: string;
   /** True if the run was filtered, for example to some checks or nodes. */
   readonly isNarrowed: boolean;
   /** True if the run repeats the failures of another run. */
   readonly isReplay: boolean;
-  /** True if the record is a shard of a run, or was merged from shards. */
+  /** True if the run was split into parts (shards), and the record holds either one shard or all of them merged. */
   readonly isOfShards: boolean;
 }
 
@@ -44,7 +44,10 @@ export async function storedRunsIn(folder: string): Promise<Readonly<Record<stri
 
 const overlap = (left: readonly string[], right: readonly string[]): boolean => left.some((address) => right.includes(address));
 
-/** Selects one cluster's runs if several clusters share a name. A local lab never displaces a remote cluster, or the one that had the name first. */
+/**
+ * Selects one cluster's runs if several clusters share a name. It prefers runs at the given addresses, then runs of remote clusters, because
+ * a local cluster is probably a test lab. If all runs are local and the addresses are unknown, it takes the cluster that had the name first.
+ */
 function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[]): readonly StoredRun[] {
   const matching = runs.filter((run) => overlap(run.addresses, addresses));
   if (matching.length > 0) return matching;
@@ -64,7 +67,8 @@ export async function latestRun(runs: readonly StoredRun[], addresses: readonly 
   const candidates = runsOfCluster(runs, addresses).filter(({ isReplay }) => !isReplay);
   for (const run of candidates) {
     if (run.isNarrowed) continue;
-    if (!run.isOfShards || (await readRecord(run.path)).merged !== undefined) return run;
+    const coversWholeRun = !run.isOfShards || (await readRecord(run.path)).merged !== undefined;
+    if (coversWholeRun) return run;
   }
   return candidates[0];
 }

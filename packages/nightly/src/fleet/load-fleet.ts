@@ -6,15 +6,15 @@ import { groupBy } from 'es-toolkit';
 import { globSync } from 'tinyglobby';
 import { type FleetFile, fleetFileSchema } from './fleet-file-schema.js';
 
-/** One cluster of a fleet. */
+/** One cluster of a fleet (a group of clusters that are checked together). */
 export interface Member {
   readonly name: string;
   /** The path of its cluster file, as the user would type it. Absent if the cluster is known only from its run records. */
   readonly file?: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Absent if they are unknown. */
+  /** The addresses of its balancer and nodes. Absent if they are unknown. */
   readonly addresses?: readonly string[];
-  /** The permissions from the fleet file. Without them, those of the cluster file and the command line apply. */
+  /** The side effects that the fleet file permits. Without them, the permissions of the cluster file and the command line apply. */
   readonly allow?: readonly Allowance[] | undefined;
   /** Why its cluster file cannot be used. */
   readonly failure?: string;
@@ -28,8 +28,10 @@ export interface Fleet {
 }
 
 type Env = Readonly<Record<string, string | undefined>>;
+/** An item of `clusters` in the fleet file, after its pattern has been expanded to single files. */
 type Entry = Omit<FleetFile['clusters'][number], 'file'> & { readonly file?: string };
 
+/** What error messages call the file, and the page of the documentation that they point to. */
 const FLEET_FILE = { name: 'fleet file', page: 'fleet' };
 
 async function readFleetText(path: string): Promise<string> {
@@ -45,6 +47,7 @@ async function readFleetText(path: string): Promise<string> {
 function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
   const byFile = new Map<string, Entry>();
   for (const { file: files, ...entry } of clusters) {
+    // An entry without a file always has a name, which serves as its key.
     if (files === undefined) byFile.set(`${entry.name}`, entry);
     for (const file of files ?? []) {
       const known = byFile.get(file);
@@ -98,7 +101,7 @@ export async function loadFleet(path: string, { cwd, env }: Pick<Io, 'cwd' | 'en
     env,
     ...FLEET_FILE,
     readFile: readTokenText,
-    schema: (leaves) => fleetFileSchema(leaves, findFiles),
+    schema: (sharedSchemas) => fleetFileSchema(sharedSchemas, findFiles),
   });
   const members = await Promise.all(mergeEntriesByFile(file).map((entry) => loadMember(entry, env)));
   requireUniqueNames(path, members);

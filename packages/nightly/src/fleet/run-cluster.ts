@@ -11,7 +11,7 @@ export const INTERRUPTED = 'interrupted before it began';
 
 const packageFolder = (): string => dirname(createRequire(import.meta.url).resolve('aisbf-check-nightly/package.json'));
 
-/** Runs a cluster in a child process. If that process crashes, the result is a failure, not an exception. */
+/** Runs the checks of one cluster in a child process. If that process crashes, the result is a failure, not an exception. */
 export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
@@ -24,10 +24,11 @@ export async function runCluster(
   });
   // Sending to a process that has exited fails. That error is ignored, because the exit status explains more.
   const send = (message: ClusterJob | typeof END_MESSAGE): void => void child.send(message, () => undefined);
-  const end = (): void => send(END_MESSAGE);
-  signal.addEventListener('abort', end);
+  const requestEnd = (): void => send(END_MESSAGE);
+  signal.addEventListener('abort', requestEnd);
   let result: ClusterJobResult | undefined;
   child.on('message', (message: ClusterMessage) => {
+    // The child reports the test data that it creates, so that leftovers can be listed. Its only other message is the result.
     if ('testData' in message) onTestData(message.testData);
     else result = message;
   });
@@ -37,10 +38,13 @@ export async function runCluster(
     const [code, killedBy] = await once(child, 'exit');
     if (result === undefined && signal.aborted) return { failure: INTERRUPTED };
     const lastLine = (await stderr).trim().split('\n').at(-1) ?? '';
-    return result ?? { failure: `its process ended with ${killedBy ?? `exit code ${code}`}${lastLine === '' ? '' : `: ${lastLine}`}` };
+    if (result !== undefined) return result;
+    const exitStatus = killedBy ?? `exit code ${code}`;
+    const detail = lastLine === '' ? '' : `: ${lastLine}`;
+    return { failure: `its process ended with ${exitStatus}${detail}` };
   } catch (error) {
     return { failure: messageOf(error) };
   } finally {
-    signal.removeEventListener('abort', end);
+    signal.removeEventListener('abort', requestEnd);
   }
 }

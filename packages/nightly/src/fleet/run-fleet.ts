@@ -9,15 +9,18 @@ import { INTERRUPTED, runCluster } from './run-cluster.js';
 
 type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'proxy' | 'failOn' | 'timeout'>;
 
-/** The child process reads the cluster file itself, so the job contains no secrets. */
-function jobOf(file: string, { name, allow: only }: Member, options: RunOptions, io: Io): ClusterJob {
-  const record = recordPath(undefined, { name }, io);
+/** Builds the job for the child process that checks one cluster. The child reads the cluster file itself, so the job contains no secrets. */
+function jobOf(file: string, { name, allow }: Member, options: RunOptions, io: Io): ClusterJob {
+  // A fleet has no `--record` option, so each run is saved at the default path.
+  const recordOption = undefined;
+  const record = recordPath(recordOption, { name }, io);
   return {
     file,
     name,
     failOn: options.failOn,
     now: io.now().toISOString(),
-    only,
+    // The permissions from the fleet file replace all others.
+    only: allow,
     ...pick(options, ['allow', 'check', 'skip', 'proxy']),
     timeoutMs: options.timeout,
     record: record === undefined ? undefined : shortPath(record, io.cwd),
@@ -48,7 +51,8 @@ export async function runFleet(
     const outcome = await outcomeOf(member, options, interrupt, io);
     done += 1;
     const result = RESULT_WORDS[outcome.run?.document.verdict ?? 'not-run'];
-    const progress = `${String(done).padStart(String(members.length).length)}/${members.length}`;
+    const total = String(members.length);
+    const progress = `${String(done).padStart(total.length)}/${total}`;
     const seconds = ((Date.now() - startedAt) / 1000).toFixed(1);
     io.stderr.write(`${progress}  ${outcome.cluster}: ${result}, ${seconds} s\n`);
     return outcome;

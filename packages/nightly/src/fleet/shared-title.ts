@@ -6,8 +6,10 @@ export interface ClusterTitle {
   readonly nodes: readonly string[];
 }
 
+/** Replaces the name of the suspected node in a title with `a node`. */
 function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
   if (node === undefined) return title;
+  // The pattern matches the name as a whole word, together with a `node ` before it.
   const name = new RegExp(`(?:\\bnode )?(?<![\\w-])${escapeRegExp(node)}(?![\\w-])`);
   return title.replace(name, (_name, offset: number) => (offset === 0 ? 'A node' : 'a node'));
 }
@@ -19,10 +21,11 @@ function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
 export function sharedTitle(titles: readonly ClusterTitle[]): string {
   const first = titles[0]?.title ?? '';
   if (titles.every(({ title }) => title === first)) return first;
-  // A title abbreviates a list of nodes, so only a single name can be replaced.
+  // A title abbreviates a list of several nodes, so only titles with at most one node can be generalised.
   const withSingleName = titles.filter(({ nodes }) => nodes.length <= 1);
   const [words, ...others] = withSingleName.map((title) => withoutNodeName(title).split(' '));
   if (words === undefined) return first;
+  // Titles are compared word by word, which needs the same number of words.
   const comparable = others.filter(({ length }) => length === words.length);
   return words.map((word, index) => (comparable.every((other) => other[index] === word) ? word : '…')).join(' ');
 }

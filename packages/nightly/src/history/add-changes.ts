@@ -6,24 +6,31 @@ import type { HistoryStore } from './store.js';
 
 interface AddedRun {
   readonly summary: RunSummary;
+  /** The properties of the cluster that the run observed. */
   readonly state: ClusterState;
   readonly findings: readonly Finding[];
 }
 
 /**
- * Stores the cluster changes that each run detected. The history holds the last known state of each series, so no earlier record is needed.
+ * Stores the cluster changes that each run detected. Runs are compared within their series (the runs of one cluster with the same filter).
+ * The history holds the last known state of each series, so the files of earlier runs are not needed.
  *
  * @param runs in chronological order
  */
 export function addChanges(store: HistoryStore, runs: readonly AddedRun[]): void {
-  for (const [series, seriesRuns] of Object.entries(groupBy(runs, ({ summary }) => store.seriesOf(summary.subject).id))) {
-    let known = store.state(series);
+  const runsBySeries = groupBy(runs, ({ summary }) => store.seriesOf(summary.subject).id);
+  for (const [series, seriesRuns] of Object.entries(runsBySeries)) {
+    let knownState = store.state(series);
     const changes: RunChange[] = [];
     for (const { state, findings } of seriesRuns) {
-      for (const change of known === undefined ? [] : changesBetween(known, state))
-        changes.push({ ...change, findings: findings.filter(({ culprits }) => touchesAny(change, culprits)).map(fingerprintOf) });
-      known = updatedState(known, state);
+      const detectedChanges = knownState === undefined ? [] : changesBetween(knownState, state);
+      for (const change of detectedChanges) {
+        // A finding is related to a change if it blames a component (a "culprit") that the change concerns.
+        const relatedFindings = findings.filter(({ culprits }) => touchesAny(change, culprits));
+        changes.push({ ...change, findings: relatedFindings.map(fingerprintOf) });
+      }
+      knownState = updatedState(knownState, state);
     }
-    if (known !== undefined) store.addChanges(series, changes, known);
+    if (knownState !== undefined) store.addChanges(series, changes, knownState);
   }
 }

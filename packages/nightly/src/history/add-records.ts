@@ -8,7 +8,7 @@ import { newRecordsIn } from './new-records.js';
 import { summaryOf } from './run-summary.js';
 import type { HistoryStore } from './store.js';
 
-/** A file that is not a run record, or has an unsupported version. */
+/** A file that is not a run record (the saved form of a run), or has an unsupported version. */
 export interface Unreadable {
   readonly file: string;
   readonly why: string;
@@ -31,12 +31,14 @@ export async function addRecords(
       const record = await readNamedRecord(file, folder);
       // A record without an end belongs to a run that was killed or is still going. A shard is only part of a run.
       if (record.ended === undefined || record.started.shard !== undefined) continue;
+      // The run is evaluated with the waivers (accepted findings) that were valid when it started.
       const run = assessOnItsDay(record, checks);
       runs.push({ file, summary: summaryOf(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });
     } catch (error) {
       unreadable.push({ file, why: messageOf(error) });
     }
   }
+  // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
   await learnAddresses(store, folder);
   const inOrder = sortBy(runs, [({ summary }) => summary.at]);
   store.add(inOrder);

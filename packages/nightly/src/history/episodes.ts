@@ -4,6 +4,7 @@ import type { PastRun } from './store.js';
 
 /** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
 export interface Episode {
+  /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly title: string;
   readonly severity: RunFinding['severity'];
@@ -17,17 +18,20 @@ export interface Episode {
   readonly runs: number;
   /** The number of earlier episodes of the same finding. */
   readonly before: number;
+  /** True if the user has accepted the finding. */
   readonly isWaived: boolean;
 }
 
 /** The fields of a run that are needed to track its findings. */
 export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes'>;
 
+/** The side effects that a run was allowed, such as spending money. Undefined for runs that an earlier version stored. */
 type Permissions = DatedRun['allowed'];
 
 /** Returns whether a run had all the permissions of an earlier one, and so could have detected the same findings. */
-const coversPermissions = (allowed: Permissions, before: Permissions): boolean =>
-  allowed === undefined || (before ?? []).every((effect) => allowed.includes(effect));
+function coversPermissions(current: Permissions, earlier: Permissions = []): boolean {
+  return current === undefined || earlier.every((effect) => current.includes(effect));
+}
 
 const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): Episode => ({
   fingerprint,
@@ -53,18 +57,20 @@ export function episodesOf(runs: Iterable<DatedRun>): readonly Episode[] {
   const closed: Episode[] = [];
   const resolvedCounts = new Map<string, number>();
   const permissionsAtLastSeen = new Map<string, Permissions>();
-  for (const { at, isWhole, allowed, findings } of runs) {
+  for (const { at, isWhole: isComplete, allowed, findings } of runs) {
     const found = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings) {
       const { fingerprint, title, severity, isWaived } = finding;
-      const known = open.get(fingerprint);
+      const ongoing = open.get(fingerprint);
       const before = resolvedCounts.get(fingerprint) ?? 0;
       const episode =
-        known === undefined ? startEpisode(finding, at, before) : { ...known, title, severity, isWaived, seen: at, runs: known.runs + 1 };
+        ongoing === undefined
+          ? startEpisode(finding, at, before)
+          : { ...ongoing, title, severity, isWaived, seen: at, runs: ongoing.runs + 1 };
       open.set(fingerprint, episode);
       permissionsAtLastSeen.set(fingerprint, allowed);
     }
-    if (!isWhole) continue;
+    if (!isComplete) continue;
     for (const [fingerprint, episode] of open) {
       if (found.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
       open.delete(fingerprint);

@@ -5,23 +5,25 @@ export interface CaseRecord {
   readonly failures: number;
   /** How often its result differed from that of the previous run. */
   readonly changes: number;
-  /** In ISO 8601, or null if it never passed. */
+  /** The time of the last pass in ISO 8601, or null if it never passed. */
   readonly lastPassed: string | null;
   readonly lastFailed: string | null;
 }
 
 /** The z-score of a two-sided 95% confidence interval. */
 const Z = 1.96;
+/** A test case is flaky if its result changed at least this often. Breaking once and being fixed makes only 2 changes. */
+const MIN_FLAKY_CHANGES = 3;
 
 /** Returns a proportion and its 95% confidence interval, from 0 to 1. Wilson's interval (1927) is also valid for few runs. */
 export function shareOf(count: number, total: number): { readonly share: number; readonly from: number; readonly to: number } {
   if (total === 0) return { share: 0, from: 0, to: 1 };
   const share = count / total;
-  const weight = 1 + Z ** 2 / total;
-  const middle = (share + Z ** 2 / (2 * total)) / weight;
-  const half = (Z * Math.sqrt((share * (1 - share)) / total + Z ** 2 / (4 * total ** 2))) / weight;
-  return { share, from: Math.max(0, middle - half), to: Math.min(1, middle + half) };
+  const denominator = 1 + Z ** 2 / total;
+  const centre = (share + Z ** 2 / (2 * total)) / denominator;
+  const halfWidth = (Z * Math.sqrt((share * (1 - share)) / total + Z ** 2 / (4 * total ** 2))) / denominator;
+  return { share, from: Math.max(0, centre - halfWidth), to: Math.min(1, centre + halfWidth) };
 }
 
-/** A test case that failed, passed and failed again is flaky; one that failed for a week and was fixed is not. */
-export const isFlaky = ({ changes }: CaseRecord): boolean => changes >= 3;
+/** Returns whether a test case keeps alternating between passing and failing. */
+export const isFlaky = ({ changes }: CaseRecord): boolean => changes >= MIN_FLAKY_CHANGES;

@@ -6,39 +6,52 @@ import { type DatedRun, type Episode, episodesOf } from './episodes.js';
 import { type CaseRecord, shareOf } from './flakiness.js';
 import { stateOf } from './history-text.js';
 
+// Renders the history section of the HTML report. An "episode" is one continuous occurrence of a finding, from the time `from` until the time
+// `until`. A fingerprint identifies a finding across runs, and a finding is "waived" if the user has accepted it.
+
 type Markup = ReturnType<typeof html>;
 
 const CHART_WIDTH = 360;
 const CHART_HEIGHT = 20;
 /** With fewer runs than this, the chart has empty space on the left, so that the bars stay narrow. */
 const MIN_SLOTS = 30;
-const MAX_CASES = 10;
-
+const CHART_MARGIN = 1;
+const TALL_BAR_HEIGHT = CHART_HEIGHT - 2 * CHART_MARGIN;
+const SHORT_BAR_HEIGHT = 4;
+/** The share of its slot that a bar fills. */
+const BAR_FILL = 0.8;
+const MAX_FLAKY_CASES = 10;
 const MAX_CHANGES = 50;
+
+/** Formats an ISO 8601 time as `2026-12-22 02:00:00`. */
+const dateAndTime = (isoTime: string): string => isoTime.slice(0, 19).replace('T', ' ');
+const day = (isoTime: string): string => isoTime.slice(0, 10);
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
 
 /** The legend text for each CSS class of a bar. */
-const MEANINGS = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
+const LEGEND = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
-function colourOf({ findings, isWhole }: DatedRun, fingerprint: string): keyof typeof MEANINGS {
+function colourOf({ findings, isWhole: isComplete }: DatedRun, fingerprint: string): keyof typeof LEGEND {
   const found = findings.find((finding) => finding.fingerprint === fingerprint);
-  if (found === undefined) return isWhole ? 'pass' : 'unknown';
+  if (found === undefined) return isComplete ? 'pass' : 'unknown';
   return found.isWaived ? 'waived' : 'fail';
 }
 
-const isFound = (colour: keyof typeof MEANINGS): boolean => colour === 'fail' || colour === 'waived';
+const isFound = (colour: keyof typeof LEGEND): boolean => colour === 'fail' || colour === 'waived';
 
 /** Draws a bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise overlap. */
 function barsOf({ fingerprint, title }: Episode, runs: readonly DatedRun[]): Markup {
   const slot = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
     const colour = colourOf(run, fingerprint);
-    const height = isFound(colour) ? CHART_HEIGHT - 2 : 4;
+    const height = isFound(colour) ? TALL_BAR_HEIGHT : SHORT_BAR_HEIGHT;
+    const width = Math.max(1, BAR_FILL * slot);
     const x = CHART_WIDTH - (runs.length - index) * slot;
-    return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${CHART_HEIGHT - 1 - height}" width="${Math.max(1, 0.8 * slot).toFixed(2)}" height="${height}"><title>${run.at.slice(0, 19).replace('T', ' ')} UTC: ${MEANINGS[colour]}</title></rect>`;
+    const y = CHART_HEIGHT - CHART_MARGIN - height;
+    return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${y}" width="${width.toFixed(2)}" height="${height}"><title>${dateAndTime(run.at)} UTC: ${LEGEND[colour]}</title></rect>`;
   });
   const count = runs.filter((run) => isFound(colourOf(run, fingerprint))).length;
   return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
@@ -50,10 +63,10 @@ function detectedIn({ from }: Episode, runs: readonly DatedRun[]): string {
   return before === undefined ? '' : `within ${timeBetween(before.at, from)}`;
 }
 
-/** Lists the changes to the finding's suspects that were seen in the run in which it began. */
+/** Lists the cluster changes that the episode's first run detected in the components that the finding blames. */
 function changesAtStart({ from, fingerprint }: Episode, runs: readonly DatedRun[]): readonly Markup[] {
   const changes = runs.find(({ at }) => at === from)?.changes ?? [];
-  return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${from.slice(0, 10)}: ${text}</div>`);
+  return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${day(from)}: ${text}</div>`);
 }
 
 /** Renders all cluster changes, newest first, including repairs and harmless ones. */
@@ -72,18 +85,19 @@ function rankOf({ until, isWaived, severity }: Episode): number {
   return severity === 'warning' ? 1 : 0;
 }
 
+/** Renders the table row of one finding, given its episodes. */
 function rowOf(episodes: readonly Episode[], runs: readonly DatedRun[]): Markup {
   const [latest] = episodes;
   if (latest === undefined) return html``;
-  const last = runs.at(-1)?.at ?? '';
+  const latestRunAt = runs.at(-1)?.at ?? '';
   const resolved = latest.until === null ? '' : `after ${timeBetween(latest.from, latest.until)}`;
   const times = episodes.length === 1 ? '' : `, ${plural(episodes.length, 'time')}`;
-  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${stateOf(latest, last).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
+  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${stateOf(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
 }
 
 function flakyTable(cases: readonly CaseRecord[]): Markup {
   if (cases.length === 0) return html``;
-  const rows = cases.slice(0, MAX_CASES).map(({ testCase, runs, failures }) => {
+  const rows = cases.slice(0, MAX_FLAKY_CASES).map(({ testCase, runs, failures }) => {
     const { share, from, to } = shareOf(failures, runs);
     return html`<tr><th scope="row"><code>${readableCaseId(testCase)}</code></th><td>${failures} of ${runs}</td><td>${percent(share)} (${percent(from)} to ${percent(to)})</td></tr>`;
   });
@@ -98,7 +112,7 @@ function flakyTable(cases: readonly CaseRecord[]): Markup {
 export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseRecord[], days: number): Promise<string> {
   const byFinding = groupBy(sortBy(episodesOf(runs), [rankOf]), ({ fingerprint }) => fingerprint);
   const rows = Object.values(byFinding).map((episodes) => rowOf(episodes, runs));
-  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">a bar for each run, the latest on the right</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(MEANINGS)}`;
+  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">a bar for each run, the latest on the right</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
   const section =
     await html`<h2>Last ${days} days: ${plural(runs.length, 'run')}</h2>${rows.length === 0 ? html`<p>no findings</p>` : table}${changesTable(runs)}${flakyTable(flaky)}`;
   return section.toString();

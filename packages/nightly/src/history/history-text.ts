@@ -5,32 +5,45 @@ import { type CaseRecord, shareOf } from './flakiness.js';
 import type { History } from './history.js';
 import type { PastSeries } from './store.js';
 
+// Formats a cluster's history for the terminal. An "episode" is one continuous occurrence of a finding. A "series" is the runs of one cluster
+// with the same filter.
+
 // The text lists at most this many flaky test cases, other series and changes. `--json` has all of them.
 const MAX_CASES = 10;
 const MAX_SERIES = 10;
 const MAX_CHANGES = 10;
+/** The column widths fit the longest state and severity, with a gap. */
+const STATE_WIDTH = 9;
+const SEVERITY_WIDTH = 8;
 
 const day = (at: string): string => at.slice(0, 10);
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
-/** Returns the state of a finding in one word. @param last the start of the latest run */
-export function stateOf({ until, from, before, isWaived }: Episode, last: string): string {
+/** Returns the line that counts the items beyond a limit, if there are any. */
+const overflowLines = (count: number, limit: number): readonly string[] =>
+  count > limit ? [`  … and ${count - limit} more (--json has all)`] : [];
+
+/** Returns the state of a finding in one word. */
+export function stateOf({ until, from, before: earlierEpisodes, isWaived }: Episode, latestRunAt: string): string {
   if (until !== null) return 'RESOLVED';
   if (isWaived) return 'WAIVED';
-  if (before > 0) return 'REOPENED';
-  return from === last ? 'NEW' : 'ONGOING';
+  if (earlierEpisodes > 0) return 'REOPENED';
+  return from === latestRunAt ? 'NEW' : 'ONGOING';
 }
 
-function episodeLine(episode: Episode, last: string): string {
+function episodeLine(episode: Episode, latestRunAt: string): string {
   const { title, severity, from, until, runs, before } = episode;
   const when = until === null ? `since ${day(from)}` : `${day(from)} to ${day(until)}`;
   const again = before === 0 ? '' : `, ${plural(before, 'time')} before`;
-  return `${stateOf(episode, last).padEnd(9)} ${severity.padEnd(8)} ${title}  (${when}, ${plural(runs, 'run')}${again})`;
+  return `${stateOf(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${again})`;
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseRecord): string {
+  // `from` and `to` bound the 95% confidence interval of the failure rate.
   const { share, from, to } = shareOf(failures, runs);
-  return `  ${readableCaseId(testCase)}  failed ${failures} of ${runs} times: ${percent(share)} (${percent(from)} to ${percent(to)}); ${lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`}`;
+  const rate = `${percent(share)} (${percent(from)} to ${percent(to)})`;
+  const lastPass = lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`;
+  return `  ${readableCaseId(testCase)}  failed ${failures} of ${runs} times: ${rate}; ${lastPass}`;
 }
 
 const seriesLine = ({ id, runs, at, exitCode }: PastSeries): string =>
@@ -38,22 +51,20 @@ const seriesLine = ({ id, runs, at, exitCode }: PastSeries): string =>
 
 function changeLines(changes: History['changes']): readonly string[] {
   if (changes.length === 0) return [];
-  const hidden = changes.length - MAX_CHANGES;
   return [
     `${plural(changes.length, 'change')} in the cluster:`,
     ...changes.slice(0, MAX_CHANGES).map((change) => `  ${change.text}  (${periodOf(change)})`),
-    ...(hidden > 0 ? [`  … and ${hidden} more (--json has all)`] : []),
+    ...overflowLines(changes.length, MAX_CHANGES),
   ];
 }
 
 /** Lists the other series of the cluster, so that the user can find runs that are not shown here. */
-function otherLines(others: readonly PastSeries[]): readonly string[] {
+function otherSeriesLines(others: readonly PastSeries[]): readonly string[] {
   if (others.length === 0) return [];
-  const hidden = others.length - MAX_SERIES;
   return [
     'filtered runs, replays and other clusters of this name have separate histories (--cluster-name NAME shows them):',
     ...others.slice(0, MAX_SERIES).map(seriesLine),
-    ...(hidden > 0 ? [`  … and ${hidden} more (--json has all)`] : []),
+    ...overflowLines(others.length, MAX_SERIES),
   ];
 }
 
@@ -62,16 +73,15 @@ export function historyText({ cluster, from, to, runs, lastExitCode, episodes, c
   const latest = uniqBy(episodes, ({ fingerprint }) => fingerprint);
   const open = latest.filter(({ until }) => until === null);
   const closed = latest.filter(({ until }) => until !== null);
-  const hidden = flaky.length - MAX_CASES;
   return [
     `${cluster}: ${plural(runs, 'run')} from ${day(from)} to ${day(to)}, the last ended with exit code ${lastExitCode}`,
     ...[...open, ...closed].map((episode) => episodeLine(episode, to)),
     ...(episodes.length === 0 ? ['no findings'] : []),
     ...(flaky.length === 0 ? [] : [`${plural(flaky.length, 'flaky test case')} (in brackets the interval of 95 %):`]),
     ...flaky.slice(0, MAX_CASES).map(caseLine),
-    ...(hidden > 0 ? [`  … and ${hidden} more (--json has all)`] : []),
+    ...overflowLines(flaky.length, MAX_CASES),
     ...changeLines(changes),
-    ...otherLines(others),
+    ...otherSeriesLines(others),
     '',
   ].join('\n');
 }

@@ -12,9 +12,11 @@ export interface History {
   readonly to: string;
   readonly runs: number;
   readonly lastExitCode: number;
+  /** Each continuous occurrence of a finding, latest first. */
   readonly episodes: readonly Episode[];
   /** The changes in the cluster, newest first. */
   readonly changes: readonly RunChange[];
+  /** The test cases that alternate between passing and failing. */
   readonly flaky: readonly CaseRecord[];
   /** The other series of this cluster and of clusters with the same name, most recently run first. */
   readonly others: readonly PastSeries[];

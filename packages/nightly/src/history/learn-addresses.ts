@@ -3,11 +3,12 @@ import { addressesOf, readStart } from 'aisbf-check/runs';
 import type { HistoryStore } from './store.js';
 
 /**
- * Backfills cluster addresses from the run records, because histories written by earlier versions lack them. Without addresses, the next run with
- * the same name would be attributed to the same cluster.
+ * Adds missing cluster addresses to the history, from the saved runs in a folder. Histories written by earlier versions lack addresses, and
+ * without them two different clusters with the same name would be treated as one.
  */
 export async function learnAddresses(store: HistoryStore, folder: string): Promise<void> {
   for (const { cluster, file } of store.filesWithoutAddress()) {
+    // The first line of a saved run describes its cluster.
     const start = await readStart(join(folder, file));
     if (start !== undefined) store.addAddresses(start.cluster.name, cluster, addressesOf(start.cluster));
   }

@@ -2,16 +2,21 @@ import type { Io } from 'aisbf-check/commands';
 import { isLocal } from './is-local.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
+// A "series" is the runs of one cluster with the same filter. Its `scope` is that filter as text, such as `--node aisbf-3`.
+
+const UNFILTERED = '';
+
 /** Returns the id of the unfiltered series of the cluster file in the working directory, or undefined if there is no such file. */
 async function seriesOfClusterFile(store: HistoryStore, io: Io): Promise<string | undefined> {
   const { addressesOf, clusterHere } = await import('aisbf-check/runs');
-  const here = await clusterHere(io);
-  return here === undefined ? undefined : store.seriesOf({ name: here.name, addresses: addressesOf(here), scope: '' }).id;
+  const declared = await clusterHere(io);
+  if (declared === undefined) return undefined;
+  return store.seriesOf({ name: declared.name, addresses: addressesOf(declared), scope: UNFILTERED }).id;
 }
 
 /**
- * Chooses the series (the runs of one cluster with the same filter) to show by default: that of the cluster file in the working directory, or else
- * the most recently run one. A local lab never displaces a remote cluster, or the cluster that had its name first.
+ * Chooses the series to show by default: the series of the cluster file in the working directory, or else the most recently run one.
+ * Unfiltered series are preferred, and so are remote clusters, because a local cluster is probably a test lab.
  *
  * @param all the series that have a run, most recently run first
  */
@@ -19,12 +24,14 @@ export async function mainSeries(store: HistoryStore, all: readonly PastSeries[]
   // Reading the cluster file is the slowest step, so it is skipped if there is no choice.
   if (all.length < 2) return all[0];
   const configuredId = await seriesOfClusterFile(store, io);
-  const unfiltered = all.filter(({ scope }) => scope === '');
-  const [latest = all[0]] = [...unfiltered.filter(({ id }) => !isLocal(store.addressesOf(id))), ...unfiltered];
-  return (
-    unfiltered.find(({ id }) => id === configuredId) ??
-    all.find(({ cluster }) => cluster === configuredId) ??
-    unfiltered.find(({ id }) => id === latest?.name && isLocal(store.addressesOf(latest.id))) ??
-    latest
-  );
+  const unfiltered = all.filter(({ scope }) => scope === UNFILTERED);
+  const configured = unfiltered.find(({ id }) => id === configuredId) ?? all.find(({ cluster }) => cluster === configuredId);
+  if (configured !== undefined) return configured;
+
+  const isLocalSeries = ({ id }: PastSeries): boolean => isLocal(store.addressesOf(id));
+  const latestRemote = unfiltered.find((series) => !isLocalSeries(series));
+  const latest = latestRemote ?? unfiltered[0] ?? all[0];
+  if (latest === undefined || !isLocalSeries(latest)) return latest;
+  // A local lab may have reused a name. The cluster that had the name first, whose id is the bare name, is then preferred.
+  return unfiltered.find(({ id }) => id === latest.name) ?? latest;
 }

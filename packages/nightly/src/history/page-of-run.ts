@@ -10,16 +10,19 @@ export const CLUSTER_PAGE = 'reports/report.html';
 const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}.html`;
 
 /**
- * Returns the path of a run's HTML report. Readers expect the main report to show the whole cluster, so once the history has one, filtered runs and
- * local labs write separate files.
+ * Returns the path of a run's HTML report. Readers expect the main report to show the whole cluster. So once the history contains an unfiltered
+ * run, filtered runs and local test labs write separate files.
  *
- * @param historyFile the history in the folder of the run's record
+ * @param subject the run's cluster and filter
+ * @param historyFile the path of the history database, which lies beside the saved runs
  */
 export async function pageOfRun(subject: RunSubject, historyFile: string): Promise<string> {
   using store = new HistoryStore(historyFile);
   await learnAddresses(store, dirname(historyFile));
-  const { id, scope } = store.seriesOf(subject);
-  const first = store.firstCluster();
-  const needsSeparateFile = first !== undefined && first !== id && (scope !== '' || isLocal(subject.addresses));
+  const { id, scope: filter } = store.seriesOf(subject);
+  const mainClusterId = store.firstCluster();
+  const mainReportIsTaken = mainClusterId !== undefined && mainClusterId !== id;
+  const isFiltered = filter !== '';
+  const needsSeparateFile = mainReportIsTaken && (isFiltered || isLocal(subject.addresses));
   return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(id)) : CLUSTER_PAGE;
 }

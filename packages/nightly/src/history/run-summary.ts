@@ -3,24 +3,26 @@ import { type RunSubject, subjectOfRun } from './series.js';
 
 /** A finding of one run. */
 export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity'> {
-  /** Equal in every run that has the same finding with the same suspects. */
+  /** Equal in every run that has the same finding and blames the same components. */
   readonly fingerprint: string;
+  /** True if the user has accepted the finding. */
   readonly isWaived: boolean;
 }
 
-/** A change in the cluster, stored with the first run that detected it. */
+/** A change in the cluster, stored with the first run that detected it. It happened between the times `since` and `seen`. */
 export interface RunChange extends Pick<ClusterChange, 'since' | 'seen' | 'text'> {
-  /** The fingerprints of that run's findings whose suspects the change affects. */
+  /** The fingerprints of that run's findings that blame a component which the change affects. */
   readonly findings: readonly string[];
 }
 
 /** The data that the history stores for one run. */
 export interface RunSummary {
+  /** The run's cluster and filter. */
   readonly subject: RunSubject;
   /** The start of the run, in ISO 8601. */
   readonly at: string;
   readonly exitCode: number;
-  /** False if the run was interrupted or inconclusive. A finding that it lacks may then still exist. */
+  /** False if the run was interrupted or inconclusive. A finding that such a run does not report may still exist. */
   readonly isWhole: boolean;
   /** The side effects that the run was permitted. With fewer permissions, a run checks less. */
   readonly allowed: readonly string[];
@@ -35,9 +37,14 @@ export interface RunSummary {
  * @param checks all checks of the cluster, regardless of the run's filter
  */
 export function summaryOf({ view, document, causes }: Assessment, checks: readonly Check[]): RunSummary {
+  // `causes` holds the findings of each failed test case. The finding `unattributed` means that no cause is known.
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
   const isIncomplete = ended?.interrupted !== undefined || document.missingShards !== undefined;
+  const { cells: testCases } = view;
+  const results = testCases
+    .filter(({ id, verdict: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
+    .map(({ id, verdict }) => ({ testCase: id, hasPassed: verdict.status === 'pass' }));
   return {
     subject: subjectOfRun(view.record, checks),
     at: started.at,
@@ -51,8 +58,6 @@ export function summaryOf({ view, document, causes }: Assessment, checks: readon
       fingerprint: fingerprintOf(finding),
       isWaived: finding.waived !== null,
     })),
-    results: view.cells.flatMap(({ id, verdict: { status } }) =>
-      status === 'pass' || (status === 'fail' && !isExplained(id)) ? [{ testCase: id, hasPassed: status === 'pass' }] : [],
-    ),
+    results,
   };
 }

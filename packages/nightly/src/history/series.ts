@@ -19,10 +19,14 @@ export interface Series {
   readonly name: string;
   /** The id of the same cluster's unfiltered series. */
   readonly cluster: string;
+  /** The filter of the runs, as in {@link RunSubject}. */
   readonly scope: string;
 }
 
-/** A merged record has a cluster for each shard, and shards that ran on different machines may know different addresses. */
+/**
+ * Returns the descriptions of the cluster in a saved run. A run can be split into parts whose records are merged later. Each part has its own
+ * description, because parts that ran on different machines may know different addresses.
+ */
 const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started']['cluster'][] =>
   merged === undefined ? [started.cluster] : merged.parts.flatMap(clustersIn);
 

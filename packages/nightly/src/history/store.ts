@@ -11,6 +11,15 @@ import type { RunSubject, Series } from './series.js';
 // With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
 const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
 
+// The history database. Each run is added from its "record", the file in which it was saved. Runs are grouped into "series": the runs of one
+// cluster with the same filter (`scope`). A fingerprint identifies a finding across runs.
+
+/** As a `since` argument, this includes every run, because the empty string sorts before all ISO 8601 times. */
+export const ALL_TIME = '';
+
+/** Returns the `2026-12` of an ISO 8601 time. */
+const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
+
 /**
  * The schema version, stored in the file. New versions only add tables (version 2 lacks `series`, `addresses` and `permissions`), so an older
  * program can still use a newer file. Except in `series` and `addresses`, the column `cluster` holds the id of a series.
@@ -74,6 +83,7 @@ const findingOf = (row: Row): RunFinding => ({
 
 const changeOf = (row: Row): RunChange => ({
   since: text(row, 'since'),
+  // The change happened between the times `since` and `seen`.
   seen: text(row, 'seen'),
   text: text(row, 'text'),
   findings: JSON.parse(text(row, 'findings')),
@@ -97,8 +107,7 @@ export interface PastSeries extends Series {
 }
 
 /**
- * Stores past runs, sent alerts and pending uploads in one SQLite file. Runs are grouped into series: the runs of one cluster with the same filter.
- * The id of an unfiltered series is the cluster's name.
+ * Stores past runs, sent alerts and pending uploads in one SQLite file. The id of an unfiltered series is the cluster's name.
  */
 export class HistoryStore implements Disposable {
   readonly #database: InstanceType<typeof wasm.Database>;
@@ -157,18 +166,18 @@ export class HistoryStore implements Disposable {
   }
 
   /**
-   * Returns the id of the known cluster with that name that shares the most addresses, because nodes may be added or moved. A different cluster with
-   * the same name gets the id `NAME at FIRST_ADDRESS`.
+   * Returns the id of a run's cluster. Several clusters may share a name, and nodes may be added or moved, so it picks the known cluster of that
+   * name with the most addresses in common. If none has any in common and the name is taken, the new id is `NAME at FIRST_ADDRESS`.
    */
   #clusterOf({ name, addresses }: Pick<RunSubject, 'name' | 'addresses'>): string {
     const known = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
     const [first] = addresses;
     if (known.length === 0 || first === undefined) return name;
-    const shared = countBy(
+    const commonAddressCounts = countBy(
       known.filter((row) => addresses.includes(text(row, 'address'))),
       (row) => text(row, 'cluster'),
     );
-    const [likeliest] = maxBy(Object.entries(shared), ([, count]) => count) ?? [];
+    const [likeliest] = maxBy(Object.entries(commonAddressCounts), ([, count]) => count) ?? [];
     if (likeliest !== undefined) return likeliest;
     return known.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
   }
@@ -205,23 +214,33 @@ export class HistoryStore implements Disposable {
     database.run('INSERT INTO permissions VALUES (?, ?)', [run, allowed.join()]);
     for (const { fingerprint, id, title, severity, isWaived } of findings)
       database.run('INSERT INTO findings VALUES (?, ?, ?, ?, ?, ?)', [run, fingerprint, id, title, severity, isWaived ? 1 : 0]);
-    const last = new Map(
+    this.#addResults(series, at, results);
+  }
+
+  /** Adds a run's test results to the monthly totals, and counts the results that differ from the previous run. */
+  #addResults(series: string, at: string, results: RunSummary['results']): void {
+    const database = this.#database;
+    const lastResults = new Map(
       database
         .all('SELECT test_case, has_passed FROM last_results WHERE cluster = ?', [series])
         .map((row) => [row['test_case'], row['has_passed'] === 1]),
     );
-    using add = finalized(database.prepare(ADD_RESULT));
+    using addResult = finalized(database.prepare(ADD_RESULT));
     using saveLastResult = finalized(database.prepare('INSERT OR REPLACE INTO last_results VALUES (?, ?, ?)'));
     for (const { testCase, hasPassed } of results) {
-      const before = last.get(testCase);
+      const before = lastResults.get(testCase);
       const hasChanged = before !== undefined && before !== hasPassed;
-      add.run([series, testCase, at.slice(0, 7), hasPassed ? 0 : 1, hasChanged ? 1 : 0, hasPassed ? at : null, hasPassed ? null : at]);
+      const failures = hasPassed ? 0 : 1;
+      const changes = hasChanged ? 1 : 0;
+      const passedAt = hasPassed ? at : null;
+      const failedAt = hasPassed ? null : at;
+      addResult.run([series, testCase, monthOf(at), failures, changes, passedAt, failedAt]);
       if (before !== hasPassed) saveLastResult.run([series, testCase, hasPassed ? 1 : 0]);
     }
   }
 
   /** Returns every series that has a run since a time (ISO 8601), most recently run first. */
-  series(since = ''): readonly PastSeries[] {
+  series(since = ALL_TIME): readonly PastSeries[] {
     // With MAX, SQLite takes the unaggregated `exit_code` from the row that has the maximum.
     const rows = this.#database.all(
       `SELECT r.cluster AS id, COALESCE(s.name, r.cluster) AS name, COALESCE(s.cluster, r.cluster) AS cluster, COALESCE(s.scope, '') AS scope,
@@ -254,20 +273,20 @@ export class HistoryStore implements Disposable {
   }
 
   /** Returns the runs of a series since a time (ISO 8601), oldest first, without their test results. */
-  runs(cluster: string, since: string): readonly PastRun[] {
+  runs(seriesId: string, since: string): readonly PastRun[] {
     const database = this.#database;
     const rows = database.all(
       `SELECT id, at, exit_code, is_whole, allowed FROM runs LEFT JOIN permissions ON run = id
        WHERE cluster = ? AND at >= ? AND is_forgotten = 0 ORDER BY at`,
-      [cluster, since],
+      [seriesId, since],
     );
-    const found = database.all('SELECT f.* FROM findings f JOIN runs r ON r.id = f.run WHERE r.cluster = ? AND r.at >= ?', [
-      cluster,
+    const findingRows = database.all('SELECT f.* FROM findings f JOIN runs r ON r.id = f.run WHERE r.cluster = ? AND r.at >= ?', [
+      seriesId,
       since,
     ]);
-    const changes = database.all('SELECT * FROM changes WHERE cluster = ? AND seen >= ? ORDER BY rowid', [cluster, since]).map(changeOf);
+    const changes = database.all('SELECT * FROM changes WHERE cluster = ? AND seen >= ? ORDER BY rowid', [seriesId, since]).map(changeOf);
     const changesAt = groupBy(changes, ({ seen }) => seen);
-    const byRun = groupBy(found, (row) => number(row, 'run'));
+    const byRun = groupBy(findingRows, (row) => number(row, 'run'));
     return rows.map((row) => ({
       at: text(row, 'at'),
       exitCode: number(row, 'exit_code'),
@@ -279,11 +298,11 @@ export class HistoryStore implements Disposable {
   }
 
   /** Returns the test cases that failed in or after the month of `since`, most frequent first. */
-  failedCases(cluster: string, since: string): readonly CaseRecord[] {
+  failedCases(seriesId: string, since: string): readonly CaseRecord[] {
     const rows = this.#database.all(
       `SELECT test_case, SUM(runs) AS runs, SUM(failures) AS failures, SUM(changes) AS changes, MAX(last_passed) AS last_passed, MAX(last_failed) AS last_failed
        FROM results WHERE cluster = ? AND month >= ? GROUP BY test_case HAVING SUM(failures) > 0 ORDER BY SUM(failures) DESC, test_case`,
-      [cluster, since.slice(0, 7)],
+      [seriesId, monthOf(since)],
     );
     return rows.map((row) => ({
       testCase: text(row, 'test_case'),
@@ -301,9 +320,9 @@ export class HistoryStore implements Disposable {
   }
 
   /** Returns the latest alert about each finding that a channel accepted. */
-  alerts(cluster: string, channel: string): readonly SentAlert[] {
+  alerts(seriesId: string, channel: string): readonly SentAlert[] {
     const rows = this.#database.all('SELECT fingerprint, kind, severity, at FROM alerts WHERE cluster = ? AND channel = ?', [
-      cluster,
+      seriesId,
       channel,
     ]);
     return rows.map((row) => ({
@@ -334,7 +353,7 @@ export class HistoryStore implements Disposable {
     database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM changes WHERE seen < ?', [before]);
-    database.run('DELETE FROM results WHERE month < ?', [before.slice(0, 7)]);
+    database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
     // The rows stay, because the record files may still exist and must not be added again.
     return database.run('UPDATE runs SET is_forgotten = 1 WHERE at < ? AND is_forgotten = 0', [before]).changes;
   }

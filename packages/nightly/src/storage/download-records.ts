@@ -3,17 +3,17 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { S3Bucket } from './s3-bucket.js';
 
-/** Matches the default name of a record, such as `shop-2026-12-22T02-00-00-000Z.ndjson`, and captures the cluster's name. */
+/** Matches the default name of a run record (a saved run), such as `shop-2026-12-22T02-00-00-000Z.ndjson`, and captures the cluster's name. */
 const RECORD_NAME = /^(.+)-\d{4}-\d\d-\d\dT[\d-]+Z\.ndjson$/;
 
 /** Returns the latest run record of each cluster, judging by file names. Records with custom names are all returned. */
 export function latestOf(names: readonly string[]): readonly string[] {
-  const latest = new Map(
-    names
-      .filter((name) => name.endsWith('.ndjson'))
-      .toSorted()
-      .map((name) => [RECORD_NAME.exec(name)?.[1] ?? name, name]),
-  );
+  const recordsOldestFirst = names.filter((name) => name.endsWith('.ndjson')).toSorted();
+  const latest = new Map<string, string>();
+  for (const name of recordsOldestFirst) {
+    const cluster = RECORD_NAME.exec(name)?.[1] ?? name;
+    latest.set(cluster, name);
+  }
   return [...latest.values()];
 }
 

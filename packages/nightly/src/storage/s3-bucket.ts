@@ -13,14 +13,14 @@ export interface S3Bucket {
   list(): Promise<readonly string[]>;
 }
 
-const isMissing = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND';
+const isModuleMissing = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND';
 
 /** The AWS SDK is an optional dependency that users of S3 install themselves. */
 async function loadSdk(option: string) {
   try {
     return await import('@aws-sdk/client-s3');
   } catch (error) {
-    if (isMissing(error)) throw new NotInstalled(option, { '@aws-sdk/client-s3': '3' });
+    if (isModuleMissing(error)) throw new NotInstalled(option, { '@aws-sdk/client-s3': '3' });
     throw error;
   }
 }
@@ -29,14 +29,14 @@ async function loadSdk(option: string) {
 const TIMEOUTS = { connectionTimeout: 10_000, socketTimeout: 20_000 };
 
 /**
- * Returns the region from the AWS variables or profile, or else the fallback. Without a region, the SDK would query EC2 for that of this machine,
- * which is unrelated to the storage. Only an environment variable disables that query.
+ * Returns the region from the AWS variables or profile, or else the fallback. If no region is configured, the SDK would query EC2 for this
+ * machine's region, which is unrelated to the storage. Only an environment variable disables that query, so it is set for the call.
  */
 async function regionOr(fallback: string, configured: () => Promise<string>): Promise<string> {
   const name = 'AWS_EC2_METADATA_DISABLED';
   const before = process.env[name];
   process.env[name] = 'true';
-  // It rejects if none is set.
+  // The SDK rejects if no region is configured.
   const region = await configured().catch(() => fallback);
   if (before === undefined) delete process.env[name];
   else process.env[name] = before;
@@ -44,15 +44,18 @@ async function regionOr(fallback: string, configured: () => Promise<string>): Pr
 }
 
 /**
- * Returns the client's settings, based on what the SDK reads from the AWS variables and profile. With a custom endpoint, they drop three defaults
- * that S3-compatible storage may not support: a host name for each bucket, a required region, and the checksums that S3 added in 2025.
- * The endpoint for S3 overrides the general one
+ * Returns the client's settings, based on what the SDK reads from the AWS variables and profile. A custom endpoint means S3-compatible storage,
+ * which may not support three defaults of the SDK: a host name for each bucket, a required region, and the checksums that S3 added in 2025.
+ * The settings then turn those off.
+ *
+ * `AWS_ENDPOINT_URL_S3` overrides `AWS_ENDPOINT_URL`
  * (https://docs.aws.amazon.com/sdkref/latest/guide/feature-ss-endpoints.html, "Service-specific endpoints").
  * Host names: https://docs.aws.amazon.com/AmazonS3/latest/userguide/VirtualHosting.html, "Virtual hosting of general purpose buckets".
  * Region: https://docs.aws.amazon.com/sdk-for-javascript/latest/developer-guide/setting-region.html, "Set the AWS Region".
  * Checksums: https://docs.aws.amazon.com/sdkref/latest/guide/feature-dataintegrity.html, "Data Integrity Protections for Amazon S3".
  */
 async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientConfig> {
+  // This client exists only to read the SDK's configuration.
   const unconfigured = new S3Client({});
   const { serviceConfiguredEndpoint, region: configuredRegion } = unconfigured.config;
   // Older SDKs do not expose their endpoint.
@@ -87,8 +90,11 @@ export async function openBucket({ bucket, prefix }: S3Location, option: string,
     },
     async list() {
       const names: string[] = [];
-      for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket: bucket, Prefix: prefix, Delimiter: '/' }))
-        names.push(...Contents.flatMap(({ Key = '' }) => (Key === prefix ? [] : [Key.slice(prefix.length)])));
+      for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket: bucket, Prefix: prefix, Delimiter: '/' })) {
+        // A key that equals the prefix stands for the folder itself.
+        const fileKeys = Contents.map(({ Key = '' }) => Key).filter((key) => key !== prefix);
+        names.push(...fileKeys.map((key) => key.slice(prefix.length)));
+      }
       return names;
     },
     [Symbol.dispose]: () => client.destroy(),

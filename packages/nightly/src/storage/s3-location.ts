@@ -9,7 +9,8 @@ export interface S3Location {
 export function parseS3Location(text: string): S3Location | undefined {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*))?$/.exec(text) ?? [];
   if (bucket === undefined) return undefined;
-  return { bucket, prefix: prefix.replace(/\/*$/, (end) => (prefix.length === end.length ? '' : '/')) };
+  const folder = prefix.replace(/\/+$/, '');
+  return { bucket, prefix: folder === '' ? '' : `${folder}/` };
 }
 
 export const formatS3Location = ({ bucket, prefix }: S3Location): string => `s3://${bucket}/${prefix}`;

@@ -7,7 +7,7 @@ import type { HistoryStore } from '../history/store.js';
 import type { S3Bucket } from './s3-bucket.js';
 import { formatS3Location, type S3Location } from './s3-location.js';
 
-/** Run records to upload, and their destination. */
+/** Run records (the files in which runs are saved) to upload, and their destination. */
 export interface Upload {
   readonly folder: string;
   /** File names within `folder`. */
@@ -15,14 +15,20 @@ export interface Upload {
   readonly location: S3Location;
 }
 
+const isFileNotFound = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ENOENT';
+
+/** Returns whether the storage could not be reached or did not respond in time. */
+const isUnreachable = (error: unknown): boolean =>
+  error instanceof ServiceError || (error instanceof Error && error.name === 'TimeoutError');
+
 /** Uploads run records, including those that failed in earlier runs. A failure is logged, and the next run retries it. */
 export async function uploadRecords(
-  { folder, files, location: place }: Upload,
+  { folder, files, location }: Upload,
   bucket: Pick<S3Bucket, 'put'>,
   store: HistoryStore,
   io: Pick<Io, 'stderr'>,
 ): Promise<void> {
-  const target = formatS3Location(place);
+  const target = formatS3Location(location);
   store.addUploads(target, files);
   const failures: string[] = [];
   const waiting = store.uploads(target);
@@ -34,11 +40,11 @@ export async function uploadRecords(
       sent += 1;
     } catch (error) {
       // A deleted record is removed from the queue. ENOENT alone does not prove that it was deleted, because the SDK reads files too.
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT' && !existsSync(join(folder, file)))
-        store.removeUpload(target, file);
+      const wasDeleted = isFileNotFound(error) && !existsSync(join(folder, file));
+      if (wasDeleted) store.removeUpload(target, file);
       failures.push(causeAndAdvice(error, 'check the bucket and the AWS variables'));
-      // Each remaining upload would wait just as long.
-      if (error instanceof ServiceError || (error instanceof Error && error.name === 'TimeoutError')) break;
+      // The remaining uploads are left for the next run, because each would wait for the same timeout.
+      if (isUnreachable(error)) break;
     }
   }
   if (sent > 0) io.stderr.write(`${plural(sent, 'run record')} sent to ${target}\n`);

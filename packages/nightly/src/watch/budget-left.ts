@@ -18,16 +18,19 @@ export const sumOf = (total: Spent, run: { readonly requests: number; readonly c
   tokens: total.tokens + (run.tokens ?? 0),
 });
 
-const left = (limit: number | undefined, spent: number): number | undefined =>
+const remainderOf = (limit: number | undefined, spent: number): number | undefined =>
   limit === undefined ? undefined : Math.max(0, limit - spent);
 
-/** Returns the budget for the next run of `watch`. The budget in the cluster file applies to all its runs together. */
+/**
+ * Returns the budget for the next run of the `watch` command. The budget in the cluster file applies to all runs of one `watch` together.
+ * Besides its 4 limits, a budget holds the price of tokens, which is passed on unchanged.
+ */
 export function budgetLeft({ requests, completions, tokens, cost, ...price }: Budget, spent: Spent): Budget {
   const remaining = {
-    requests: left(requests, spent.requests),
-    completions: left(completions, spent.completions),
-    tokens: left(tokens, spent.tokens),
-    cost: left(cost, costOf(spent.tokens, price) ?? 0),
+    requests: remainderOf(requests, spent.requests),
+    completions: remainderOf(completions, spent.completions),
+    tokens: remainderOf(tokens, spent.tokens),
+    cost: remainderOf(cost, costOf(spent.tokens, price) ?? 0),
   };
   return { ...price, ...Object.fromEntries(Object.entries(remaining).filter(([, value]) => value !== undefined)) };
 }

@@ -1,7 +1,7 @@
 import { type Io, terminalText } from 'aisbf-check/commands';
 import { createLogUpdate } from 'log-update';
 
-/** The output of `watch`: a log of events, and a live status below it. */
+/** The output of the `watch` command: a log of events, and a live status below it. */
 export interface Screen {
   /** Appends lines to the log on stdout. */
   say(lines: readonly string[]): void;
@@ -17,19 +17,19 @@ export function screenOf({ stdout, stderr }: Io): Screen {
     for (const line of lines) stdout.write(terminalText(`${line}\n`));
   };
   if (stderr.isTTY !== true) return { say: write, show: () => undefined, end: () => undefined };
-  const update = createLogUpdate(process.stderr);
-  let shown = '';
+  const liveStatus = createLogUpdate(process.stderr);
+  let statusText = '';
   return {
     say(lines) {
       if (lines.length === 0) return;
-      update.clear();
+      liveStatus.clear();
       write(lines);
-      if (shown !== '') update(shown);
+      if (statusText !== '') liveStatus(statusText);
     },
     show(text) {
-      shown = terminalText(text);
-      update(shown);
+      statusText = terminalText(text);
+      liveStatus(statusText);
     },
-    end: () => update.done(),
+    end: () => liveStatus.done(),
   };
 }

@@ -9,7 +9,7 @@ export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
 export class WatchLog {
   /** The number of lines written so far. */
   lines = 0;
-  /** The titles of the logged findings that are not resolved, by fingerprint. */
+  /** The titles of the logged findings that are not resolved, by fingerprint (the key that identifies a finding across runs). */
   readonly #openFindings = new Map<string, string>();
   #previousRun: Assessment | undefined;
 
@@ -29,12 +29,14 @@ export class WatchLog {
   ended(run: Assessment, clusterChanges: readonly ClusterChange[]): void {
     const { findings } = run.document;
     for (const { text } of clusterChanges) this.#write('CHANGED', text);
-    for (const finding of findings) if (finding.waived === null) this.found(finding);
-    // A run that stopped at its first finding has not checked the others, so it cannot resolve them.
-    if (run.view.record.ended?.certain === undefined) this.#resolveAllBut(findings);
-    const changed = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
-    const worse = changed.filter((one) => one.after === 'fail').length;
-    const better = changed.filter((one) => one.before === 'fail' && one.after === 'pass').length;
+    const unwaivedFindings = findings.filter(({ waived }) => waived === null);
+    for (const finding of unwaivedFindings) this.found(finding);
+    // `certain` is set if a run stopped at its first finding. Such a run has not checked the other findings, so it cannot resolve them.
+    const stoppedEarly = run.view.record.ended?.certain !== undefined;
+    if (!stoppedEarly) this.#resolveAllBut(findings);
+    const changedTestCases = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
+    const worse = changedTestCases.filter((one) => one.after === 'fail').length;
+    const better = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
     if (worse + better > 0) this.#write('results', `${plural(worse, 'test case')} newly failing, ${better} passing again`);
     this.#previousRun = run;
   }

@@ -12,8 +12,9 @@ import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
 
 /**
- * Healthy clusters whose entry is a real balancer instead of the lab's own. The diagnosis must report nothing for them, except the warning
- * that `says` names. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") whose entry address is a real balancer instead of the lab's own. The diagnosis must report nothing for
+ * them, except a warning that `says` names. Each `proof` checks that the setup is active, and the lab picks a number from each of the
+ * `ranges`. `excludes` lists the faults that cannot be injected into the setup.
  */
 export const balancers: VariationGroup = {
   title: 'Real balancers',
@@ -23,51 +24,54 @@ export const balancers: VariationGroup = {
       title: 'nginx with an upstream, `proxy_pass` and nothing else; no route declares streaming',
       source: NGINX_EXAMPLE,
       config: () => nginx({ untuned: true }),
+      // The cluster file gets only the URL: no upstream header, and no limit for the size of requests.
       entry: ({ url }) => ({ url }),
       says: 'balancer-buffers-streams',
+      // The setup looks like the fault in `sameAs`, and hides the faults in `masks`.
       sameAs: ['balancer-buffers-streams'],
       masks: REQUEST_SIZE_FAULTS,
-      proof: entryResponds({ path: '/', status: 200, has: 'server: nginx' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'server: nginx' }),
     }),
     behindBalancer('nginx', {
       id: 'nginx-keepalive',
       title: 'nginx keeps connections to the nodes open and chooses the least busy node',
       ranges: { connections: [2, 32] },
-      config: ({ drawn }) =>
+      config: ({ chosenValue }) =>
         nginx({
-          upstream: `least_conn; keepalive ${drawn('connections')}; keepalive_timeout 2s;`,
+          upstream: `least_conn; keepalive ${chosenValue('connections')}; keepalive_timeout 2s;`,
           server: 'proxy_set_header Connection "";',
         }),
-      proof: entryResponds({ path: '/', status: 200, has: 'server: nginx' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'server: nginx' }),
     }),
     behindBalancer('nginx', {
       id: 'nginx-gzip',
       title: 'nginx compresses JSON',
       config: () => nginx({ server: 'gzip on; gzip_types application/json; gzip_proxied any; gzip_vary on;' }),
-      proof: entryResponds({ path: '/', headers: { 'accept-encoding': 'gzip' }, status: 200, has: 'content-encoding: gzip' }),
+      proof: entryResponds({ path: '/', headers: { 'accept-encoding': 'gzip' }, status: 200, contains: 'content-encoding: gzip' }),
     }),
     behindBalancer('nginx', {
       id: 'nginx-tls',
       title: "nginx terminates TLS with a certificate of the company's CA and offers HTTP/2",
       ranges: { daysLeft: [20, 80] },
       config: nginxWithTls,
-      entry: (usual, site) => ({ ...usual, url: usual.url.replace('http:', 'https:'), tls: { ca: authorityFile(site) } }),
+      entry: (defaults, context) => ({ ...defaults, url: defaults.url.replace('http:', 'https:'), tls: { ca: authorityFile(context) } }),
       excludes: ENTRY_PROXY_FAULTS,
-      proof: entryResponds({ path: '/', status: 200, has: 'x-scheme: https' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'x-scheme: https' }),
     }),
     behindBalancer('nginx', {
       id: 'nginx-subpath',
       title: 'AISBF is mounted below `/llm` of a larger site',
       config: () => nginx({ locations: 'location /llm/ { proxy_pass http://aisbf/; } location / { return 404; }' }),
-      entry: (usual) => ({ ...usual, url: `${usual.url}/llm` }),
+      entry: (defaults) => ({ ...defaults, url: `${defaults.url}/llm` }),
       excludes: ENTRY_PROXY_FAULTS,
+      // `/..` leaves `/llm`, and outside it nginx does not forward the API.
       proof: entryResponds({ path: '/../api/v1/models', status: 404 }),
     }),
     behindBalancer('nginx', {
       id: 'nginx-virtual-host',
       title: 'nginx serves one host name, which the cluster file declares',
       config: () => nginx({ server: 'if ($host != ai.example) { return 404; }' }),
-      entry: (usual) => ({ ...usual, host: 'ai.example' }),
+      entry: (defaults) => ({ ...defaults, host: 'ai.example' }),
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', headers: { host: 'other.example' }, status: 404 }),
     }),
@@ -78,16 +82,16 @@ export const balancers: VariationGroup = {
         nginx({
           server: `proxy_intercept_errors on; error_page 401 403 404 /sorry; location = /sorry { internal; default_type text/html; return 200 '<h1>Sorry</h1>'; }`,
         }),
-      proof: entryResponds({ path: '/health', withoutToken: true, status: 401, has: 'Sorry' }),
+      proof: entryResponds({ path: '/health', withoutToken: true, status: 401, contains: 'Sorry' }),
     }),
     behindBalancer('haproxy', {
       id: 'haproxy-health-checks',
       title: 'HAProxy checks `GET /` of each node and retries on another node',
       ranges: { intervalMs: [1000, 5000] },
-      config: ({ drawn }) =>
+      config: ({ chosenValue }) =>
         haproxy({
           backend: ['option httpchk GET /', 'option forwardfor', 'option redispatch'],
-          parameters: () => `check inter ${drawn('intervalMs')}`,
+          parameters: () => `check inter ${chosenValue('intervalMs')}`,
         }),
       proof: servesWithoutOwnBalancer,
     }),
@@ -101,8 +105,8 @@ export const balancers: VariationGroup = {
       id: 'haproxy-queue',
       title: 'HAProxy queues requests beyond a few for each node, and closes each connection after its response',
       ranges: { atOnce: [4, 16] },
-      config: ({ drawn }) =>
-        haproxy({ frontend: ['option httpclose'], backend: ['timeout queue 60s'], parameters: () => `maxconn ${drawn('atOnce')}` }),
+      config: ({ chosenValue }) =>
+        haproxy({ frontend: ['option httpclose'], backend: ['timeout queue 60s'], parameters: () => `maxconn ${chosenValue('atOnce')}` }),
       proof: servesWithoutOwnBalancer,
     }),
     behindBalancer('apache', {
@@ -117,20 +121,20 @@ export const balancers: VariationGroup = {
       title: 'Caddy with `reverse_proxy`, which chooses nodes at random',
       source: CADDY_EXAMPLE,
       config: () => caddy(),
-      proof: entryResponds({ path: '/', status: 200, has: 'server: Caddy' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'server: Caddy' }),
     }),
     behindBalancer('varnish', {
       id: 'varnish-defaults',
       title: 'Varnish with its built-in rules, which cache responses to requests without a token',
       source: VARNISH_EXAMPLE,
       config: () => varnish(),
-      proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'x-varnish' }),
     }),
     behindBalancer('varnish', {
       id: 'varnish-pass',
       title: 'Varnish balances and caches nothing',
-      config: () => varnish('return (pass);'),
-      proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
+      config: () => varnish({ receive: 'return (pass);' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'x-varnish' }),
     }),
     behindBalancer('traefik', {
       id: 'traefik-defaults',

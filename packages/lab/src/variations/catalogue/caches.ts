@@ -5,12 +5,17 @@ import { RESPONSE_CACHE_FAULTS } from '../fault-families.js';
 import { noResponseInRedis } from '../proofs/stores.js';
 import type { VariationGroup } from '../variation.js';
 
-/** These fields apply to every variation that caches no response in the declared Redis. */
+// Each variation here is a healthy cluster whose response cache is disabled, short-lived or outside the Redis that the cluster file
+// declares. Its `proof` checks that the setup is active, and `masks` lists the faults that are invisible in such a cluster.
+
+/** The fields of every variation that caches no response in the declared Redis. */
 const NOT_IN_SHARED_REDIS = { masks: RESPONSE_CACHE_FAULTS, proof: noResponseInRedis } as const;
-/** If the cluster file does not declare that, the diagnosis must give the warning that `says` names. */
+/**
+ * Without `responseCache: false` in the cluster file, such a cluster looks like the fault in `sameAs`. The diagnosis must then give the
+ * warning in `says`.
+ */
 const UNDECLARED = { ...NOT_IN_SHARED_REDIS, says: 'no-node-uses-the-cache', sameAs: ['node-memory-cache'] } as const;
 
-/** Healthy clusters whose response cache is disabled, short-lived or outside the shared Redis. See ../variation.ts for the fields. */
 export const caches: VariationGroup = {
   title: 'The response cache is off, or elsewhere',
   variations: [
@@ -18,56 +23,57 @@ export const caches: VariationGroup = {
       ...UNDECLARED,
       id: 'cache-off',
       title: 'the response cache is off',
-      apply: (site) => configureResponseCache(site, { enabled: false }),
+      apply: (context) => configureResponseCache(context, { enabled: false }),
     },
     {
       ...NOT_IN_SHARED_REDIS,
       id: 'cache-off-declared',
       title: 'the response cache is off, declared with `responseCache: false`',
-      apply(site) {
-        declareRedis(site, { responseCache: false });
-        return configureResponseCache(site, { enabled: false });
+      apply(context) {
+        declareRedis(context, { responseCache: false });
+        return configureResponseCache(context, { enabled: false });
       },
     },
     {
       ...UNDECLARED,
       id: 'cache-in-memory',
       title: "each node caches responses in memory, which is AISBF's default",
-      apply: (site) => configureResponseCache(site, { backend: 'memory' }),
+      apply: (context) => configureResponseCache(context, { backend: 'memory' }),
     },
     {
       ...NOT_IN_SHARED_REDIS,
       id: 'cache-in-memory-declared',
       title: 'each node caches responses in memory, declared with `responseCache: false`',
-      apply(site) {
-        declareRedis(site, { responseCache: false });
-        return configureResponseCache(site, { backend: 'memory' });
+      apply(context) {
+        declareRedis(context, { responseCache: false });
+        return configureResponseCache(context, { backend: 'memory' });
       },
     },
     {
       ...UNDECLARED,
       id: 'cache-on-second-redis',
       title: 'responses are cached in a Redis of their own',
-      async apply(site) {
-        const second = await startRedis(site.lab.internals.warden, { name: 'response-redis' });
-        site.onRevert(second.stop);
-        await configureResponseCache(site, { redis_port: second.endpoint.port });
+      async apply(context) {
+        const second = await startRedis(context.lab.internals.warden, { name: 'response-redis' });
+        context.onRevert(second.stop);
+        await configureResponseCache(context, { redis_port: second.endpoint.port });
       },
     },
     {
       id: 'cache-expires-early',
       title: 'cached responses expire within seconds, maybe between a write and a read',
+      // The result depends on timing.
       unsteady: true,
       ranges: { seconds: [1, 8] },
       masks: ['node-short-ttl', 'redis-emptied', 'redis-evicts', 'same-id-two-tenants'],
-      apply: (site) => configureResponseCache(site, { ttl: site.drawn('seconds') }),
+      apply: (context) => configureResponseCache(context, { ttl: context.chosenValue('seconds') }),
       proof: {
         text: '`TTL` of a new entry',
-        async run({ lab, drawn }) {
+        async run({ lab, chosenValue }) {
           const [key] = await keysWrittenBy(lab, lab.node('aisbf-1'));
           const ttl = key === undefined ? Number.NaN : Number(await lab.redis.command('TTL', key));
           // Redis returns -1 for a key that never expires, and -2 for one that has already expired.
-          return { inForce: ttl !== -1 && ttl <= drawn('seconds'), seen: `its TTL is ${ttl}` };
+          return { inForce: ttl !== -1 && ttl <= chosenValue('seconds'), seen: `its TTL is ${ttl}` };
         },
       },
     },

@@ -13,8 +13,8 @@ const API_LOCATION = `location /api/ { ${PROXY_PASS} }`;
 const HOME_PAGE = `default_type text/html; return 200 '<!doctype html><title>Example Ltd</title>';`;
 
 /**
- * Healthy clusters whose balancer blocks, redirects or replaces paths that applications do not use. The diagnosis must not report those
- * paths as failures. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") whose balancer blocks, redirects or replaces paths that applications do not use. The diagnosis must not
+ * report those paths as failures. Each `proof` sends a request to the balancer (the "entry") to check that the setup is active.
  */
 export const closedPaths: VariationGroup = {
   title: 'Only what applications use is open',
@@ -41,13 +41,13 @@ export const closedPaths: VariationGroup = {
       id: 'home-page',
       title: "the company's home page is at `/`",
       config: () => nginx({ server: `location = / { ${HOME_PAGE} }` }),
-      proof: entryResponds({ path: '/', status: 200, has: 'Example Ltd' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'Example Ltd' }),
     }),
     behindBalancer('nginx', {
       id: 'single-page-app',
       title: 'every path outside `/api/` returns the page of a web application',
       config: () => nginx({ locations: `${API_LOCATION} location / { ${HOME_PAGE} }` }),
-      proof: entryResponds({ path: '/health', withoutToken: true, status: 200, has: 'Example Ltd' }),
+      proof: entryResponds({ path: '/health', withoutToken: true, status: 200, contains: 'Example Ltd' }),
     }),
     behindBalancer('caddy', {
       id: 'root-redirects',
@@ -59,7 +59,7 @@ export const closedPaths: VariationGroup = {
       id: 'single-sign-on',
       title: 'every path outside `/api/` redirects to a login page',
       config: () => haproxy({ frontend: ['http-request redirect location /oauth2/start unless { path_beg /api/ /oauth2/ }'] }),
-      proof: entryResponds({ path: '/dashboard', status: 302, has: '/oauth2/start' }),
+      proof: entryResponds({ path: '/dashboard', status: 302, contains: '/oauth2/start' }),
     }),
     behindBalancer('apache', {
       id: 'dashboard-closed',
@@ -71,9 +71,11 @@ export const closedPaths: VariationGroup = {
       id: 'other-paths-dropped',
       title: 'nginx closes the connection for every path outside `/api/` (444)',
       config: () => nginx({ locations: `${API_LOCATION} location / { return 444; }` }),
+      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: {
         text: '`GET /` gets no response at the entry',
+        // The setup is active (`inForce`) if the request fails. `seen` describes what happened.
         run: ({ lab }) =>
           sendAsApplication(entryOf(lab), '/').then(
             ({ status }) => ({ inForce: false, seen: `it returns ${status}` }),

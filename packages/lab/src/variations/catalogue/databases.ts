@@ -6,35 +6,35 @@ import { GALERA_LIBRARY } from '../programs.js';
 import { databaseConfirms } from '../proofs/stores.js';
 import { haproxy } from '../proxies/haproxy.js';
 import { startProxy, upstreamAt } from '../proxies/start-proxy.js';
-import type { Site, VariationGroup } from '../variation.js';
+import type { VariationContext, VariationGroup } from '../variation.js';
 import { proxysql } from './proxysql.js';
 
+const SECONDS_PER_DAY = 86_400;
+const SUMMER_TIME_DAYS = 180;
+
 /** Sets global MySQL variables, which apply to new connections. The revert resets them to their defaults. */
-function setGlobal(site: Site, values: Readonly<Record<string, string | number>>): Promise<void> {
-  const statement = (settingOf: (name: string) => unknown) =>
-    Object.keys(values)
-      .map((name) => `SET GLOBAL ${name} = ${settingOf(name)}`)
-      .join('; ');
-  return changeDatabase(
-    site,
-    statement((name) => values[name]),
-    statement(() => 'DEFAULT'),
-  );
+function setGlobal(context: VariationContext, values: Readonly<Record<string, string | number>>): Promise<void> {
+  const settings = Object.entries(values);
+  const change = settings.map(([name, value]) => `SET GLOBAL ${name} = ${value}`).join('; ');
+  const undo = settings.map(([name]) => `SET GLOBAL ${name} = DEFAULT`).join('; ');
+  return changeDatabase(context, change, undo);
 }
 
 /**
  * Switches MySQL to a time zone whose clocks were just put back, so that the current local time occurs twice. The server caches zones by
  * name, so each call uses a new name.
  */
-async function endSummerTime(site: Site): Promise<void> {
+async function endSummerTime(context: VariationContext): Promise<void> {
   const now = Math.floor(Date.now() / 1000);
-  await site.lab.mysql.script(`USE mysql;
+  const summerStart = now - SUMMER_TIME_DAYS * SECONDS_PER_DAY;
+  const summerEnd = now - 60 * context.chosenValue('minutesAgo');
+  await context.lab.mysql.script(`USE mysql;
     INSERT INTO time_zone (Use_leap_seconds) VALUES ('N');
     SET @zone = LAST_INSERT_ID();
     INSERT INTO time_zone_name VALUES ('Lab/${now}', @zone);
     INSERT INTO time_zone_transition_type VALUES (@zone, 0, 3600, 0, 'CET'), (@zone, 1, 7200, 1, 'CEST');
-    INSERT INTO time_zone_transition VALUES (@zone, ${now - 180 * 86_400}, 1), (@zone, ${now - 60 * site.drawn('minutesAgo')}, 0)`);
-  await setGlobal(site, { time_zone: `'Lab/${now}'` });
+    INSERT INTO time_zone_transition VALUES (@zone, ${summerStart}, 1), (@zone, ${summerEnd}, 0)`);
+  await setGlobal(context, { time_zone: `'Lab/${now}'` });
 }
 
 const GALERA_ARGS = [
@@ -48,7 +48,9 @@ const GALERA_ARGS = [
 ];
 
 /**
- * Healthy clusters with another database server, proxy or setting. The diagnosis must report nothing. See ../variation.ts for the fields.
+ * Healthy clusters ("variations") with another database server, proxy or setting. The diagnosis must report nothing for them.
+ * Each `proof` checks that the setup is active, and `ownLab` holds options that the lab must be started with. `excludes` lists the faults
+ * that cannot be injected into the setup, and `masks` lists those that are harmless there.
  */
 export const databases: VariationGroup = {
   title: 'Databases',
@@ -57,6 +59,7 @@ export const databases: VariationGroup = {
       id: 'oracle-mysql',
       title: "the database is Oracle's MySQL",
       needs: ['mysql'],
+      // Only fake nodes support this setup, not real AISBF.
       fakeOnly: true,
       ownLab: { mysql: { program: 'mysql' } },
       excludes: ['node-on-lagging-replica'],
@@ -77,14 +80,15 @@ export const databases: VariationGroup = {
       needs: ['haproxy'],
       // The proofs of these faults identify a node by its address.
       excludes: ['node-on-other-database', 'node-keeps-tokens', 'node-keeps-user-config'],
-      async apply(site) {
-        const { mysql, nodes } = site.lab;
-        const { port } = await startProxy(site, haproxy({ mode: 'tcp' }), [upstreamAt('mysql', mysql.endpoint.port)]);
+      async apply(context) {
+        const { mysql, nodes } = context.lab;
+        const { port } = await startProxy(context, haproxy({ mode: 'tcp' }), [upstreamAt('mysql', mysql.endpoint.port)]);
+        // `wires.mysql` is the lab's TCP proxy on a node's connection to the database.
         for (const { wires } of nodes) {
           wires.mysql.retarget({ host: LOOPBACK, port });
-          site.onRevert(() => wires.mysql.retarget(mysql.endpoint));
+          context.onRevert(() => wires.mysql.retarget(mysql.endpoint));
         }
-        declareNodes(site, () => ({ mysqlHost: LOOPBACK }));
+        declareNodes(context, () => ({ mysqlHost: LOOPBACK }));
       },
       proof: {
         text: "the general log has no statement from a node's address",
@@ -99,20 +103,21 @@ export const databases: VariationGroup = {
       id: 'autocommit-off',
       title: "sessions of the cluster file's own accounts begin with `autocommit` off",
       excludes: ['mysql-slow'],
-      apply: (site) => setGlobal(site, { init_connect: `'SET autocommit = USER() NOT RLIKE ''^(${READER}|${WRITER})@'''` }),
+      // `init_connect` runs for each new session. The expression is 0 only for the two accounts of the cluster file.
+      apply: (context) => setGlobal(context, { init_connect: `'SET autocommit = USER() NOT RLIKE ''^(${READER}|${WRITER})@'''` }),
       proof: databaseConfirms("@@init_connect LIKE '%autocommit%'"),
     },
     {
       id: 'safe-updates',
       title: 'the database refuses `UPDATE` and `DELETE` without a key',
-      apply: (site) => setGlobal(site, { sql_safe_updates: 1 }),
+      apply: (context) => setGlobal(context, { sql_safe_updates: 1 }),
       proof: databaseConfirms('@@global.sql_safe_updates'),
     },
     {
       id: 'database-time-zone',
       title: 'the database keeps local time',
       ranges: { hoursAhead: [1, 12] },
-      apply: (site) => setGlobal(site, { time_zone: `'+${site.drawn('hoursAhead')}:30'` }),
+      apply: (context) => setGlobal(context, { time_zone: `'+${context.chosenValue('hoursAhead')}:30'` }),
       proof: databaseConfirms("@@time_zone LIKE '+%:30'"),
     },
     {
@@ -120,22 +125,24 @@ export const databases: VariationGroup = {
       title: 'daylight saving time has just ended for the database, so the current hour occurs twice',
       ranges: { minutesAgo: [5, 40] },
       apply: endSummerTime,
+      // Converting the ambiguous local time back to a timestamp yields its first occurrence, 1 hour ago.
       proof: databaseConfirms('UNIX_TIMESTAMP() - UNIX_TIMESTAMP(CONCAT(NOW())) = 3600'),
     },
     {
       id: 'strict-sql-mode',
       title: 'the database runs with `ANSI_QUOTES`, `ONLY_FULL_GROUP_BY` and `TRADITIONAL`',
-      apply: (site) => setGlobal(site, { sql_mode: "'ANSI_QUOTES,ONLY_FULL_GROUP_BY,TRADITIONAL'" }),
+      apply: (context) => setGlobal(context, { sql_mode: "'ANSI_QUOTES,ONLY_FULL_GROUP_BY,TRADITIONAL'" }),
       proof: databaseConfirms("@@sql_mode LIKE '%ANSI_QUOTES%'"),
     },
     {
       id: 'database-closes-idle',
       title: 'the database closes idle connections within seconds',
+      // The result depends on timing.
       unsteady: true,
       ranges: { seconds: [3, 12] },
       // These faults depend on idle connections staying open.
       masks: ['mysql-connection-limit', 'nodes-account-connection-limit', 'mysql-table-locked'],
-      apply: (site) => setGlobal(site, { wait_timeout: site.drawn('seconds') }),
+      apply: (context) => setGlobal(context, { wait_timeout: context.chosenValue('seconds') }),
       proof: databaseConfirms('@@global.wait_timeout <= 12'),
     },
   ],

@@ -26,8 +26,9 @@ const HAPROXY_EDGE_CONFIG = haproxy({
 });
 
 /**
- * Healthy clusters whose balancer follows an example from its own documentation (`source`). The diagnosis must report nothing, except the
- * warning that `maySay` allows. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") whose balancer follows an example from its own documentation (`source`). The diagnosis must report
+ * nothing for them. Each `proof` checks that the setup is active. `unsteady` marks results that depend on timing or chance, and `excludes`
+ * lists the faults that cannot be injected into the setup.
  */
 export const documentedExamples: VariationGroup = {
   title: "Further examples of the balancers' documentation",
@@ -38,7 +39,7 @@ export const documentedExamples: VariationGroup = {
       source: HAPROXY_EXAMPLE,
       unsteady: true,
       config: () => HAPROXY_EDGE_CONFIG,
-      proof: entryResponds({ path: '/', status: 200, has: 'set-cookie: node=' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'set-cookie: node=' }),
     }),
     behindBalancer('apache', {
       id: 'apache-by-traffic',
@@ -46,7 +47,8 @@ export const documentedExamples: VariationGroup = {
       source: APACHE_EXAMPLE,
       unsteady: true,
       config: () => apache({ pass: 'lbmethod=bytraffic', parameters: ({ isLast }) => (isLast ? 'loadfactor=3' : '') }),
-      // After a large request, a node gets no traffic until the others have caught up.
+      // After a large request, a node gets no traffic until the others have caught up. That looks like the fault in `sameAs`, so the
+      // diagnosis may give the warning in `maySay`.
       maySay: 'balancer-misses-node',
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
@@ -58,15 +60,15 @@ export const documentedExamples: VariationGroup = {
       unsteady: true,
       config: () => caddy({ matcher: '/api/*', proxy: ['lb_policy header X-Session'] }),
       excludes: ENTRY_PROXY_FAULTS,
-      proof: entryResponds({ path: '/', status: 200, has: 'content-length: 0' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'content-length: 0' }),
     }),
     behindBalancer('varnish', {
       id: 'varnish-probes',
       title: 'Varnish probes `/` of each node',
       source: VARNISH_EXAMPLE,
       unsteady: true,
-      config: () => varnish('', '.probe = { .url = "/"; .timeout = 1s; .interval = 5s; .window = 5; .threshold = 3; }'),
-      proof: entryResponds({ path: '/', status: 200, has: 'x-varnish' }),
+      config: () => varnish({ backend: '.probe = { .url = "/"; .timeout = 1s; .interval = 5s; .window = 5; .threshold = 3; }' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'x-varnish' }),
     }),
     behindBalancer('traefik', {
       id: 'traefik-health-checks',
@@ -80,7 +82,8 @@ export const documentedExamples: VariationGroup = {
       title: 'nginx checks each token by a subrequest, and rejects all that it does not know',
       source: 'https://nginx.org/en/docs/http/ngx_http_auth_request_module.html',
       config: ({ lab }) => {
-        const knownTokens = [lab.internals.secrets.own, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
+        const labToken = lab.internals.secrets.own;
+        const knownTokens = [labToken, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
         const auth = `location = /auth { internal; if ($http_authorization !~ "^Bearer (${knownTokens})$") { return 401; } return 204; }`;
         return nginx({ locations: `location / { auth_request /auth; ${PROXY_PASS} } ${auth}` });
       },

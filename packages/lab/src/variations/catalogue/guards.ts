@@ -6,8 +6,20 @@ import { nginx, PROXY_PASS } from '../proxies/nginx.js';
 import { traefik } from '../proxies/traefik.js';
 import type { VariationGroup } from '../variation.js';
 
-/** These fields apply to guards that count requests. They exclude faults in front of the entry, whose proofs would trigger the guard. */
-const COUNTING_GUARD = { counts: true, unsteady: true, sameAs: ['balancer-rate-limits'], excludes: ENTRY_PROXY_FAULTS } as const;
+// Each variation here is a healthy cluster behind a "guard": a firewall rule or rate limit that applications pass but the checker may
+// trigger. The diagnosis must not report the guard as an outage. Each `proof` checks that the guard is active, and `excludes` lists the
+// faults that cannot be injected together with it.
+
+/** The fields of every guard that counts requests. */
+const COUNTING_GUARD = {
+  countsRequests: true,
+  // The result depends on timing.
+  unsteady: true,
+  // From outside, the guard looks like this fault.
+  sameAs: ['balancer-rate-limits'],
+  // The requests that verify these faults would trigger the guard.
+  excludes: ENTRY_PROXY_FAULTS,
+} as const;
 
 /** Returns HAProxy rules that reject a client with `status` once its `counter` exceeds `limit` within 10 s. */
 const haproxyLimitRules = (counter: string, status: number, limit: number): readonly string[] => [
@@ -16,16 +28,13 @@ const haproxyLimitRules = (counter: string, status: number, limit: number): read
   `http-request deny deny_status ${status} if { sc_${counter}(0) gt ${limit} }`,
 ];
 
-const nginxWithRateLimit = (limit: number, extraDirectives: string) =>
+/** Configures nginx to allow a burst of `limit` requests, and half as many per second. */
+const nginxWithRateLimit = (limit: number, extraDirectives = '') =>
   nginx({
     http: `limit_req_zone $binary_remote_addr zone=clients:1m rate=${Math.round(limit / 2)}r/s;`,
     server: `limit_req zone=clients burst=${limit} nodelay; ${extraDirectives}`,
   });
 
-/**
- * Healthy clusters behind a firewall rule or rate limit (a "guard") that applications pass but the checker may trigger. The diagnosis must
- * not report the guard as an outage. `proof` shows that it is active. The other fields are described in ../variation.ts.
- */
 export const guards: VariationGroup = {
   title: 'Guards that let applications pass',
   variations: [
@@ -53,7 +62,7 @@ export const guards: VariationGroup = {
       id: 'rate-limit-429',
       title: '`limit_req` allows a burst of `limit` requests and half as many a second, then returns 429',
       ranges: { limit: [20, 80] },
-      config: ({ drawn }) => nginxWithRateLimit(drawn('limit'), 'limit_req_status 429;'),
+      config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit'), 'limit_req_status 429;'),
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
     behindBalancer('nginx', {
@@ -61,7 +70,7 @@ export const guards: VariationGroup = {
       id: 'rate-limit-503',
       title: "`limit_req` with nginx's default status, 503",
       ranges: { limit: [20, 80] },
-      config: ({ drawn }) => nginxWithRateLimit(drawn('limit'), ''),
+      config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit')),
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
     behindBalancer('traefik', {
@@ -69,17 +78,18 @@ export const guards: VariationGroup = {
       id: 'rate-limit-retry-after',
       title: 'Traefik limits the rate of each client and sends `Retry-After`',
       ranges: { limit: [20, 80] },
-      config: ({ drawn }) =>
-        traefik({ middlewares: { limit: { rateLimit: { average: Math.round(drawn('limit') / 2), burst: drawn('limit') } } } }),
+      config: ({ chosenValue }) =>
+        traefik({ middlewares: { limit: { rateLimit: { average: Math.round(chosenValue('limit') / 2), burst: chosenValue('limit') } } } }),
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
     behindBalancer('haproxy', {
       ...COUNTING_GUARD,
       id: 'password-guessing-guard',
       title: 'HAProxy bans a client that causes more than `limit` client errors in 10 s',
+      // The diagnosis is allowed to give this warning.
       maySay: 'client-refused',
       ranges: { limit: [10, 40] },
-      config: ({ drawn }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, drawn('limit')) }),
+      config: ({ chosenValue }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, chosenValue('limit')) }),
       proof: rejectsBeyondLimit(429, 'wrong tokens', '/health', { token: 'wrong' }),
     }),
     behindBalancer('nginx', {
@@ -87,10 +97,10 @@ export const guards: VariationGroup = {
       id: 'rate-limit-queues',
       title: '`limit_req` without `nodelay` delays what exceeds `limit` requests a second',
       ranges: { limit: [5, 20] },
-      config: ({ drawn }) =>
+      config: ({ chosenValue }) =>
         nginx({
-          http: `limit_req_zone $binary_remote_addr zone=clients:1m rate=${drawn('limit')}r/s;`,
-          server: `limit_req zone=clients burst=${drawn('limit')};`,
+          http: `limit_req_zone $binary_remote_addr zone=clients:1m rate=${chosenValue('limit')}r/s;`,
+          server: `limit_req zone=clients burst=${chosenValue('limit')};`,
         }),
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
@@ -99,10 +109,10 @@ export const guards: VariationGroup = {
       id: 'connection-limit',
       title: '`limit_conn` allows each client `limit` requests at once',
       ranges: { limit: [2, 4] },
-      config: ({ drawn }) =>
+      config: ({ chosenValue }) =>
         nginx({
           http: 'limit_conn_zone $binary_remote_addr zone=clients:1m;',
-          server: `limit_conn clients ${drawn('limit')};`,
+          server: `limit_conn clients ${chosenValue('limit')};`,
         }),
       proof: rejectsBeyondLimit(503, 'concurrent requests', '/'),
     }),
@@ -115,7 +125,7 @@ export const guards: VariationGroup = {
     location /api/ { if ($content_length ~ "^[0-9]$") { return 400 '{"message":"model is required"}'; } ${PROXY_PASS} }`,
         }),
       excludes: ENTRY_PROXY_FAULTS,
-      proof: entryResponds({ path: '/', status: 404, has: 'no such route' }),
+      proof: entryResponds({ path: '/', status: 404, contains: 'no such route' }),
     }),
     behindBalancer('nginx', {
       id: 'forged-address-rejected',

@@ -1,18 +1,18 @@
 import type { Dialect } from 'fake-aisbf/upstreams';
 import { chatHas } from '../proofs/responses.js';
-import type { Site, VariationGroup } from '../variation.js';
+import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** Returns an `apply` hook that makes every fake provider use that response format, as far as its protocol supports it. */
+/** Returns an `apply` hook that makes every fake provider use a response format ("dialect"), as far as its protocol supports it. */
 const useDialect =
   (dialect: Dialect) =>
-  async ({ lab, onRevert }: Site): Promise<void> => {
+  async ({ lab, onRevert }: VariationContext): Promise<void> => {
     await lab.upstreams.speak(dialect);
     onRevert(() => lab.upstreams.speak('plain'));
   };
 
 /**
- * Healthy clusters whose providers return unusual but valid responses. The diagnosis must accept them all. `proof` shows that such a
- * response reaches the client. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") whose providers return unusual but valid responses. The diagnosis must accept them all. Each `proof`
+ * checks that such a response reaches the client. `masks` lists the faults that cannot be detected with such responses.
  */
 export const providers: VariationGroup = {
   title: 'Unusual but valid responses',

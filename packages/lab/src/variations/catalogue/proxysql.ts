@@ -13,24 +13,30 @@ export const proxysql: Variation = {
   id: 'proxysql-read-write-split',
   title: 'the accounts of the cluster file reach the database through a stand-in for ProxySQL, with a rule that sends `SELECT` to readers',
   source: 'https://proxysql.com/documentation/error-codes',
-  async apply(site) {
-    const socket = join(site.lab.internals.warden.dir, 'proxysql.sock');
-    const proxy = await startProxysqlStandIn(socket, site.lab.mysql.endpoint);
-    site.onRevert(() => proxy[Symbol.dispose]());
-    editClusterFile(site, (document) => ({
+  async apply(context) {
+    const labFolder = context.lab.internals.warden.dir;
+    const socket = join(labFolder, 'proxysql.sock');
+    const proxy = await startProxysqlStandIn(socket, context.lab.mysql.endpoint);
+    context.onRevert(() => proxy[Symbol.dispose]());
+    editClusterFile(context, (document) => ({
       ...document,
       mysql: mapValues(document.mysql, (url) => `${url}?socketPath=${encodeURIComponent(socket)}`),
     }));
   },
+  // The proof checks that the stand-in is active.
   proof: {
     text: `a \`SELECT\` after a \`SET\` that ProxySQL does not track gets error ${LOCKED_TO_HOSTGROUP}`,
     async run({ lab }) {
       const { url } = lab.internals.cluster.current().mysql;
-      const connection = await createConnection(url.replace(/\$\{(\w+)\}/, (_, name: string) => lab.env[name] ?? ''));
+      const urlWithVariablesExpanded = url.replace(/\$\{(\w+)\}/, (_, name: string) => lab.env[name] ?? '');
+      const connection = await createConnection(urlWithVariablesExpanded);
       try {
         await connection.query('SET @untracked = 1');
-        const seen = await connection.query('SELECT 1').then(() => 'it succeeds', String);
-        return { inForce: seen.includes('locked to hostgroup'), seen };
+        const outcome = await connection.query('SELECT 1').then(
+          () => 'it succeeds',
+          (error: unknown) => String(error),
+        );
+        return { inForce: outcome.includes('locked to hostgroup'), seen: outcome };
       } finally {
         connection.destroy();
       }

@@ -1,18 +1,18 @@
 import { range } from 'es-toolkit';
 import { declareRedis } from '../changes.js';
 import { redisReplies } from '../proofs/stores.js';
-import type { Site, VariationGroup } from '../variation.js';
+import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** Adds keys that belong to another application and never expire. Their number comes from the range `keys`. */
-async function addKeys({ lab, drawn, onRevert }: Site, prefix: string): Promise<void> {
-  const keys = range(drawn('keys')).map((index) => `${prefix}${index}`);
+/** Adds keys that belong to another application and never expire. The lab chooses their number from the variation's `ranges.keys`. */
+async function addKeys({ lab, chosenValue, onRevert }: VariationContext, prefix: string): Promise<void> {
+  const keys = range(chosenValue('keys')).map((index) => `${prefix}${index}`);
   await lab.redis.command('MSET', ...keys.flatMap((key) => [key, 'foreign']));
   onRevert(() => lab.redis.command('DEL', ...keys));
 }
 
 /**
- * Healthy clusters with another Redis server or setting. The diagnosis must report nothing, except the warning that `maySay` allows.
- * `ownLab` holds options that the lab must be started with. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") with another Redis server or setting. The diagnosis must report nothing, except a warning that `maySay`
+ * allows. Each `proof` checks that the setup is active, and `ownLab` holds options that the lab must be started with.
  */
 export const redisServers: VariationGroup = {
   title: 'Redis servers',
@@ -34,19 +34,21 @@ export const redisServers: VariationGroup = {
     {
       id: 'managed-redis',
       title: 'Redis has no `CONFIG`, `DEBUG` and `REPLICAOF`, as at a cloud provider',
+      // Renaming a command to the empty string removes it.
       ownLab: { redis: { args: ['CONFIG', 'DEBUG', 'REPLICAOF'].flatMap((command) => ['--rename-command', command, '']) } },
+      // Injecting these faults needs the removed commands.
       excludes: ['redis-full', 'redis-read-only', 'redis-cannot-save', 'redis-evicts'],
       proof: redisReplies('CONFIG GET maxmemory', 'unknown command'),
     },
     {
       id: 'redis-read-only-account',
       title: 'the cluster file has an account that may only read, without `MONITOR`',
-      async apply(site) {
-        const { redis } = site.lab;
+      async apply(context) {
+        const { redis } = context.lab;
         await redis.command(...'ACL SETUSER reader on nopass ~* +@read +@connection +info +time'.split(' '));
-        site.onRevert(() => redis.command('ACL', 'DELUSER', 'reader'));
+        context.onRevert(() => redis.command('ACL', 'DELUSER', 'reader'));
         // A cluster file accepts a password only as a variable. Any variable works, because this account accepts every password.
-        declareRedis(site, { url: `redis://reader:\${AISBF_DASHBOARD_PASSWORD}@${redis.endpoint.host}:${redis.endpoint.port}/0` });
+        declareRedis(context, { url: `redis://reader:\${AISBF_DASHBOARD_PASSWORD}@${redis.endpoint.host}:${redis.endpoint.port}/0` });
       },
       proof: redisReplies('ACL USERS', 'reader'),
     },
@@ -60,20 +62,21 @@ export const redisServers: VariationGroup = {
       id: 'redis-shared-with-others',
       title: 'another application keeps many keys in the same Redis',
       ranges: { keys: [5000, 20_000] },
-      apply: (site) => addKeys(site, 'shop:session:'),
+      apply: (context) => addKeys(context, 'shop:session:'),
       proof: redisReplies('GET shop:session:0', 'foreign'),
     },
     {
       id: 'keys-of-another-environment',
       title: 'an environment that the cluster file does not name has keys below its own prefix',
       ranges: { keys: [50, 1000] },
-      apply: (site) => addKeys(site, 'aisbf:dev:response:'),
+      apply: (context) => addKeys(context, 'aisbf:dev:response:'),
       maySay: 'stray-keys',
       proof: redisReplies('GET aisbf:dev:response:0', 'foreign'),
     },
     {
       id: 'redis-closes-idle',
       title: 'Redis closes connections that are idle for a second',
+      // The result depends on timing.
       unsteady: true,
       ownLab: { redis: { args: ['--timeout', '1'] } },
       proof: redisReplies('CONFIG GET timeout', 'timeout,1'),

@@ -3,9 +3,13 @@ import type { NodeSetup } from '../../files/node-files.js';
 import { changeDatabase, configureNodes, declareNoContract } from '../changes.js';
 import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';
-import type { Site, Variation, VariationGroup } from '../variation.js';
+import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
-const hasVersion = (release: string) => nodesRespond({ path: '/version', status: 200, has: `"${release}"` });
+// Each variation here is a healthy cluster that runs an older, newer or unknown release of AISBF. Its `proof` checks that the setup is
+// active, and `ownLab` holds options that the lab must be started with. A release is "recorded" if its behaviour has been measured, and
+// its `quirks` are its known defects. The lab's `repair` option patches a release that cannot open MySQL.
+
+const hasVersion = (release: string) => nodesRespond({ path: '/version', status: 200, contains: `"${release}"` });
 
 /** One variation for each supported release other than the lab's default. */
 const recordedReleases = RELEASES.filter(({ supported, release }) => supported && release !== DEFAULT_RELEASE).map(
@@ -13,18 +17,18 @@ const recordedReleases = RELEASES.filter(({ supported, release }) => supported &
     id: `release-${release}`,
     title: `every node runs ${release}${quirks.includes('mysql-unusable') ? ', repaired so that it opens MySQL' : ''}`,
     ownLab: { release, repair: quirks.includes('mysql-unusable') },
-    // That fault runs one node on a fixed release, which may be this one.
+    // This fault cannot be injected: it runs one node on a fixed release, which may be the release under test.
     excludes: ['node-other-version'],
     proof: hasVersion(release),
   }),
 );
 
-/** Returns an `apply` hook that restarts the nodes with these settings, and removes contract and release from the cluster file. */
+/** Returns an `apply` hook that restarts the nodes with these settings. The cluster file then leaves the checker to detect the release. */
 const restartNodesWith =
   (settings: Partial<NodeSetup>) =>
-  (site: Site): Promise<void> => {
-    declareNoContract(site);
-    return configureNodes(site, (setup) => ({ ...setup, ...settings }));
+  (context: VariationContext): Promise<void> => {
+    declareNoContract(context);
+    return configureNodes(context, (setup) => ({ ...setup, ...settings }));
   };
 
 /** Returns a variation in which fake nodes report a release whose behaviour has not been recorded. */
@@ -40,32 +44,32 @@ const unrecordedRelease = (id: string, release: string): Variation => ({
 
 const NEWEST_RELEASE = RELEASES.at(-1)?.release ?? DEFAULT_RELEASE;
 
-/** Healthy clusters that run an older, newer or unknown release of AISBF. See ../variation.ts for the fields. */
+const NEXT_PATCH_RELEASE = NEWEST_RELEASE.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+const NEXT_MAJOR_RELEASE = `${Number.parseInt(NEWEST_RELEASE, 10) + 1}.0.0`;
 export const releases: VariationGroup = {
   title: 'Releases of AISBF',
   variations: [
     ...recordedReleases,
-    unrecordedRelease(
-      'release-next',
-      NEWEST_RELEASE.replace(/\d+$/, (patch) => String(Number(patch) + 1)),
-    ),
-    unrecordedRelease('release-major', `${Number.parseInt(NEWEST_RELEASE, 10) + 1}.0.0`),
+    unrecordedRelease('release-next', NEXT_PATCH_RELEASE),
+    unrecordedRelease('release-major', NEXT_MAJOR_RELEASE),
     unrecordedRelease('release-post', `${NEWEST_RELEASE}.post1`),
     {
       id: 'release-without-version',
       title: 'every node runs a release from before `/version`',
       fakeOnly: true,
       apply: restartNodesWith({ quirks: ['lacks-version'] }),
+      // The diagnosis must give this warning.
       says: 'release-too-old',
+      // This fault is invisible without `/version`.
       masks: ['node-other-version'],
       proof: nodesRespond({ path: '/version', status: 404 }),
     },
     {
       id: 'schema-ahead',
       title: 'the migration of the next release has added a column and a table',
-      apply: (site) =>
+      apply: (context) =>
         changeDatabase(
-          site,
+          context,
           'ALTER TABLE user_api_tokens ADD COLUMN next_release TEXT; CREATE TABLE audit_trail (id INT PRIMARY KEY)',
           'ALTER TABLE user_api_tokens DROP COLUMN next_release; DROP TABLE audit_trail',
         ),

@@ -6,13 +6,18 @@ import { haproxy } from '../proxies/haproxy.js';
 import { nginx } from '../proxies/nginx.js';
 import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy.js';
 import { authorityFile, nginxWithTls } from '../proxies/tls.js';
-import type { Site, VariationGroup } from '../variation.js';
+import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** Starts a proxy in front of each node, and points the cluster file at it. */
-async function startSidecars(site: Site, config: ProxyConfig, scheme = 'http'): Promise<void> {
-  for (const node of site.lab.nodes) {
-    const { address } = await startProxy(site, config, [upstreamAt(node.spec.name, node.wires.client.port)]);
-    declareNodes(site, (candidate) => (candidate === node ? { url: `${scheme}://${address}` } : {}));
+// Each variation here is a healthy cluster in which a proxy handles some paths itself, so one path's response does not reveal whether the
+// node's other paths work. Its `proof` checks that the setup is active. `excludes` lists the faults that cannot be injected into the
+// setup, and `masks` lists those that are invisible there.
+
+/** Starts a proxy (a "sidecar") in front of each node, and points the cluster file at it. */
+async function startSidecars(context: VariationContext, config: ProxyConfig, scheme = 'http'): Promise<void> {
+  for (const node of context.lab.nodes) {
+    const nodePort = node.wires.client.port;
+    const { address } = await startProxy(context, config, [upstreamAt(node.spec.name, nodePort)]);
+    declareNodes(context, (candidate) => (candidate === node ? { url: `${scheme}://${address}` } : {}));
   }
 }
 
@@ -20,12 +25,9 @@ const NGINX_SIDECAR = { needs: ['nginx'], excludes: NODE_ADDRESS_FAULTS } as con
 const NGINX_SERVING_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
 const ERROR_PAGES = `proxy_intercept_errors on; error_page 404 500 502 503 504 /sorry;
   location = /sorry { internal; default_type text/html; return 200 '<h1>Sorry</h1>'; }`;
+/** `/health` responds without a token. AISBF itself would demand one, so a proxy has responded. */
 const OPEN_HEALTH = { path: '/health', withoutToken: true, status: 200 } as const;
 
-/**
- * Healthy clusters in which a proxy handles some paths itself, so the response on one path says nothing about the node's other paths.
- * `says` names the one warning that the diagnosis must give. The other fields are described in ../variation.ts.
- */
 export const sidecars: VariationGroup = {
   title: 'Proxies that handle some paths themselves',
   variations: [
@@ -33,16 +35,17 @@ export const sidecars: VariationGroup = {
       ...NGINX_SIDECAR,
       id: 'sidecar-health',
       title: 'a sidecar of each node responds to `/health` itself',
-      apply: (site) => startSidecars(site, NGINX_SERVING_HEALTH),
+      apply: (context) => startSidecars(context, NGINX_SERVING_HEALTH),
       proof: nodesRespond(OPEN_HEALTH),
     },
     {
       ...NGINX_SIDECAR,
       id: 'sidecar-health-no-contract',
       title: 'sidecars respond to `/health`, and the cluster file names no contract',
-      apply(site) {
-        declareNoContract(site);
-        return startSidecars(site, NGINX_SERVING_HEALTH);
+      apply(context) {
+        // The checker then has to detect the nodes' API (the "contract") itself.
+        declareNoContract(context);
+        return startSidecars(context, NGINX_SERVING_HEALTH);
       },
       proof: nodesRespond(OPEN_HEALTH),
     },
@@ -51,15 +54,15 @@ export const sidecars: VariationGroup = {
       title: 'HAProxy on each node responds to `/health` with its own page (`monitor-uri`)',
       needs: ['haproxy'],
       excludes: NODE_ADDRESS_FAULTS,
-      apply: (site) => startSidecars(site, haproxy({ frontend: ['monitor-uri /health'] })),
-      proof: nodesRespond({ ...OPEN_HEALTH, has: '<html>' }),
+      apply: (context) => startSidecars(context, haproxy({ frontend: ['monitor-uri /health'] })),
+      proof: nodesRespond({ ...OPEN_HEALTH, contains: '<html>' }),
     },
     {
       ...NGINX_SIDECAR,
       id: 'sidecar-closes-dashboard',
       title: 'sidecars deny this machine access to the dashboard and `/health`',
       masks: ['node-own-session-secret', 'node-keeps-user-config'],
-      apply: (site) => startSidecars(site, nginx({ server: 'location ~ ^/(dashboard|health) { return 403; }' })),
+      apply: (context) => startSidecars(context, nginx({ server: 'location ~ ^/(dashboard|health) { return 403; }' })),
       proof: nodesRespond({ path: '/health', status: 403 }),
     },
     {
@@ -67,11 +70,11 @@ export const sidecars: VariationGroup = {
       id: 'sidecar-tls',
       title: 'a sidecar of each node terminates TLS',
       ranges: { daysLeft: [20, 80] },
-      async apply(site) {
-        await startSidecars(site, await nginxWithTls(site), 'https');
-        declareNodes(site, () => ({ tls: { ca: authorityFile(site) } }));
+      async apply(context) {
+        await startSidecars(context, await nginxWithTls(context), 'https');
+        declareNodes(context, () => ({ tls: { ca: authorityFile(context) } }));
       },
-      proof: nodesRespond({ path: '/', status: 200, has: 'x-scheme: https' }),
+      proof: nodesRespond({ path: '/', status: 200, contains: 'x-scheme: https' }),
     },
     behindBalancer('haproxy', {
       id: 'balancer-health',
@@ -83,17 +86,18 @@ export const sidecars: VariationGroup = {
       ...NGINX_SIDECAR,
       id: 'sidecar-api-only',
       title: 'a sidecar of each node exposes `/api/` and `/health` only',
+      // The diagnosis must give this warning.
       says: 'node-proxy-returns-errors',
       masks: ['node-own-session-secret', 'node-keeps-user-config', 'balancer-adds-cors-header'],
-      apply: (site) => startSidecars(site, nginx({ server: 'location ~ ^/(?!api/|health$) { return 404; }' })),
+      apply: (context) => startSidecars(context, nginx({ server: 'location ~ ^/(?!api/|health$) { return 404; }' })),
       proof: nodesRespond({ path: '/', status: 404 }),
     },
     {
       ...NGINX_SIDECAR,
       id: 'sidecar-error-pages',
       title: "a sidecar of each node replaces the node's 404 and 5xx with a page of the same status",
-      apply: (site) => startSidecars(site, nginx({ server: ERROR_PAGES })),
-      proof: nodesRespond({ path: '/no-such-page', status: 404, has: 'Sorry' }),
+      apply: (context) => startSidecars(context, nginx({ server: ERROR_PAGES })),
+      proof: nodesRespond({ path: '/no-such-page', status: 404, contains: 'Sorry' }),
     },
   ],
 };

@@ -3,19 +3,24 @@ import type { Lab } from '../../lab.js';
 import { identityOf } from '../../spec/spec.js';
 import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from '../proofs/application.js';
-import type { Site, Variation, VariationGroup, VariationProof } from '../variation.js';
+import type { Variation, VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
+// Each variation here is a healthy cluster with a model that takes many seconds. The diagnosis must not report an outage. A `proof` checks
+// that the setup is active (`inForce`) and describes what it observed (`seen`). `unsteady` marks results that depend on timing, and
+// `excludes` lists the faults that cannot be injected into the setup.
+
+/** How long a chat blocks its node in the variation `model-blocks-node`. */
 const BLOCKING_MS = 13_000;
-/** The proof sends its second request this long after the chat, so that the node already waits for the provider. */
+/** `blocksItsNode` sends its second request this long after the chat, so that the node is already waiting for the provider. */
 const HEAD_START_MS = 2000;
 
 /** Makes a provider slow, and removes the latency limit of the route that calls it. */
-async function slowDown(site: Site, provider: string, routeId: string, ms: number): Promise<void> {
-  const { lab, onRevert } = site;
+async function slowDown(context: VariationContext, provider: string, routeId: string, ms: number): Promise<void> {
+  const { lab, onRevert } = context;
   const name = lab.spec.routes.find(({ id }) => id === routeId)?.name;
   await lab.upstreams.behave(provider, { kind: 'slow', ms });
   onRevert(() => lab.upstreams.behave(provider, { kind: 'answer' }));
-  editClusterFile(site, (document) => ({
+  editClusterFile(context, (document) => ({
     ...document,
     routes: document.routes.map((route) =>
       route.id === name ? { ...route, expect: { ...route.expect, maxLatencyMs: Number.POSITIVE_INFINITY } } : route,
@@ -29,7 +34,7 @@ async function durationOf(request: Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - startMs);
 }
 
-/** Returns the id of the provider that the user bob owns. A lab may use random names, so it comes from the lab's spec. */
+/** Returns the id of the private provider of the test user bob. A lab may use random names, so the id is looked up. */
 const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id ?? 'bob-home';
 
 const takesAtLeast = (ms: number): VariationProof => ({
@@ -46,7 +51,7 @@ const slowModel = (id: string, seconds: number): Variation => ({
   id,
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
   unsteady: true,
-  apply: (site) => slowDown(site, providerOfBob(site.lab), 'bob-own', seconds * 1000),
+  apply: (context) => slowDown(context, providerOfBob(context.lab), 'bob-own', seconds * 1000),
   // These faults end requests before the model has responded, so the slow route would fail too.
   excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
   proof: takesAtLeast(seconds * 1000),
@@ -66,10 +71,10 @@ const blocksItsNode: VariationProof = {
 };
 
 /** Reduces the routes over the provider `beta` to 1 direct route with 1 caller, because each further chat would block a node for 13 s. */
-function callBetaOnlyDirectly(site: Site): void {
-  const nameOf = (routeId: string) => site.lab.spec.routes.find(({ id }) => id === routeId)?.name;
+function callBetaOnlyDirectly(context: VariationContext): void {
+  const nameOf = (routeId: string) => context.lab.spec.routes.find(({ id }) => id === routeId)?.name;
   const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
-  editClusterFile(site, (document) => ({
+  editClusterFile(context, (document) => ({
     ...document,
     routes: document.routes
       .filter(({ id }) => !rotationsOverBeta.includes(id))
@@ -77,7 +82,6 @@ function callBetaOnlyDirectly(site: Site): void {
   }));
 }
 
-/** Healthy clusters with a model that takes many seconds. The diagnosis must not report an outage. See ../variation.ts for the fields. */
 export const slowModels: VariationGroup = {
   title: 'Real models are slow',
   variations: [
@@ -87,12 +91,13 @@ export const slowModels: VariationGroup = {
       id: 'model-blocks-node',
       title: 'a model takes 13 s, and a node serves no other request while it waits',
       unsteady: true,
-      async apply(site) {
-        await slowDown(site, 'beta', 'direct-beta', BLOCKING_MS);
-        callBetaOnlyDirectly(site);
+      async apply(context) {
+        await slowDown(context, 'beta', 'direct-beta', BLOCKING_MS);
+        callBetaOnlyDirectly(context);
       },
+      // The diagnosis is allowed to give this warning.
       maySay: 'provider-slow',
-      // Only beta can stream, and a run does not stream a slow route unless it is declared.
+      // These faults stay invisible: only beta can stream, and the checker streams a slow route only if the cluster file requests it.
       masks: ['balancer-buffers-streams', 'balancer-cuts-streams', 'node-buffers-streams', 'node-cuts-streams'],
       excludes: [
         'balancer-gives-up-early',

@@ -4,17 +4,21 @@ import type { LabNode } from '../../lab-parts.js';
 import type { Wire } from '../../net/wire.js';
 import { providerOf } from '../../spec/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
-import type { Site, VariationGroup, VariationProof } from '../variation.js';
+import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-/** Adds the chosen `delayMs` to the lab's TCP proxies (`wires`) until the variation is reverted. */
-function addDelay({ drawn, onRevert }: Site, wires: readonly Wire[]): void {
+// Each variation here is a healthy cluster with extra latency from distance or load. The diagnosis must report nothing for it. The lab picks
+// the delay from `ranges`, and the `proof` checks that the delay is active. All results depend on timing (`unsteady`).
+
+/** Adds the chosen `delayMs` to some of the lab's TCP proxies ("wires") until the variation is reverted. */
+function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly Wire[]): void {
   for (const wire of wires) {
-    wire.delay(drawn('delayMs'));
+    wire.delay(chosenValue('delayMs'));
     onRevert(() => wire.revert());
   }
 }
 
-const linksTo = (nodes: readonly LabNode[]): readonly Wire[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
+/** Returns the wires over which clients and the balancer reach these nodes. */
+const wiresTo = (nodes: readonly LabNode[]): readonly Wire[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
 
 /** Timers may fire a little early. */
 const TOLERANCE_MS = 2;
@@ -23,14 +27,14 @@ const MAX_TRIES = 10;
 /** Returns a proof that every one of several requests takes the delay. A busy machine delays some requests too, but not all. */
 const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<unknown>): VariationProof => ({
   text: `${requestName} never takes less than the delay`,
-  async run({ lab, drawn }) {
+  async run({ lab, chosenValue }) {
     for (let tries = 0; tries < MAX_TRIES; tries += 1) {
       const startMs = performance.now();
       await request(lab);
       const ms = performance.now() - startMs;
-      if (ms < drawn('delayMs') - TOLERANCE_MS) return { inForce: false, seen: `one took ${Math.round(ms)} ms` };
+      if (ms < chosenValue('delayMs') - TOLERANCE_MS) return { inForce: false, seen: `one took ${Math.round(ms)} ms` };
     }
-    return { inForce: true, seen: `each of ${MAX_TRIES} took ${drawn('delayMs')} ms or more` };
+    return { inForce: true, seen: `each of ${MAX_TRIES} took ${chosenValue('delayMs')} ms or more` };
   },
 });
 
@@ -45,7 +49,7 @@ export const surroundings: VariationGroup = {
       title: 'every node is far from here',
       unsteady: true,
       ranges: { delayMs: [30, 150] },
-      apply: (site) => addDelay(site, linksTo(site.lab.nodes)),
+      apply: (context) => addDelay(context, wiresTo(context.lab.nodes)),
       proof: firstNodeIsFar,
     },
     {
@@ -53,7 +57,7 @@ export const surroundings: VariationGroup = {
       title: 'the first node is in another region',
       unsteady: true,
       ranges: { delayMs: [25, 100] },
-      apply: (site) => addDelay(site, linksTo(site.lab.nodes.slice(0, 1))),
+      apply: (context) => addDelay(context, wiresTo(context.lab.nodes.slice(0, 1))),
       proof: firstNodeIsFar,
     },
     {
@@ -61,15 +65,17 @@ export const surroundings: VariationGroup = {
       title: 'every response is late for the first seconds, as on a busy machine',
       unsteady: true,
       ranges: { delayMs: [200, 800], seconds: [2, 8] },
+      // This fault cannot be injected together with the variation.
       excludes: ['node-slow'],
-      apply(site) {
-        const links = linksTo(site.lab.nodes);
-        addDelay(site, links);
-        site.afterProof(() => {
+      apply(context) {
+        const wires = wiresTo(context.lab.nodes);
+        addDelay(context, wires);
+        // The calm begins a few seconds after the proof, which still needs the delay.
+        context.afterProof(() => {
           const timer = setTimeout(() => {
-            for (const link of links) link.delay(0);
-          }, 1000 * site.drawn('seconds')).unref();
-          site.onRevert(() => clearTimeout(timer));
+            for (const wire of wires) wire.delay(0);
+          }, 1000 * context.chosenValue('seconds')).unref();
+          context.onRevert(() => clearTimeout(timer));
         });
       },
       proof: firstNodeIsFar,
@@ -79,11 +85,11 @@ export const surroundings: VariationGroup = {
       title: "one provider is slower than the others, within the routes' limits",
       unsteady: true,
       ranges: { delayMs: [150, 600] },
-      apply: (site) =>
-        addDelay(
-          site,
-          site.lab.nodes.map(({ egress }) => egress.wire(providerOf(site.lab.spec, 'alpha').host)),
-        ),
+      apply(context) {
+        const { host } = providerOf(context.lab.spec, 'alpha');
+        const wiresToProvider = context.lab.nodes.map(({ egress }) => egress.wire(host));
+        addDelay(context, wiresToProvider);
+      },
       proof: alwaysTakesDelay('a chat over it', (lab) => sendUniqueChat(lab, lab.balancer)),
     },
   ],

@@ -4,12 +4,18 @@ import type { NodeSetup } from '../../files/node-files.js';
 import { providerOf } from '../../spec/spec.js';
 import { changeDatabase, configureNodes } from '../changes.js';
 import { nodesRespond } from '../proofs/responses.js';
-import type { Site, Variation, VariationGroup } from '../variation.js';
+import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
+// Each variation here is a healthy cluster with a provider that is disabled on purpose or unused. The diagnosis must report nothing for it.
+// Its `proof` checks that the setup is active.
+
+/** A rotation spreads requests over several providers, its "members", by weight. The lab's cluster file declares this one. */
 const ROTATION = 'support-private-rotation';
+const HIGHEST_WEIGHT = 20;
+const LOWEST_WEIGHT = 1;
 
-/** Adds a provider that is a second account at `alpha`. Given a weight, it also joins the declared rotation. */
-function withProvider(setup: NodeSetup, id: string, weight: number | undefined, { lab }: Site): NodeSetup {
+/** Adds a copy of the provider `alpha` under a new id. Given a weight, the copy also joins `ROTATION`. */
+function withProvider(setup: NodeSetup, id: string, weight: number | undefined, { lab }: VariationContext): NodeSetup {
   const provider = { ...providerOf(lab.spec, 'alpha'), id };
   const members = weight === undefined ? [] : [{ provider_id: id, models: [{ name: provider.model, weight }] }];
   return {
@@ -27,42 +33,40 @@ function withProvider(setup: NodeSetup, id: string, weight: number | undefined, 
  */
 function manuallyDisabledProvider(id: string, weight?: number): Pick<Variation, 'apply' | 'proof'> {
   return {
-    async apply(site) {
-      const { redis, spec } = site.lab;
-      site.onRevert(() => redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_manual_disabled:global:${id}`));
+    async apply(context) {
+      const { redis, spec } = context.lab;
+      context.onRevert(() =>
+        redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_manual_disabled:global:${id}`),
+      );
       await changeDatabase(
-        site,
+        context,
         `INSERT INTO provider_manual_disabled (user_id, provider_id) VALUES (NULL, '${id}')`,
         `DELETE FROM provider_manual_disabled WHERE provider_id = '${id}'`,
       );
-      await configureNodes(site, (setup) => withProvider(setup, id, weight, site));
+      await configureNodes(context, (setup) => withProvider(setup, id, weight, context));
     },
-    proof: nodesRespond({ path: '/api/v1/providers/health', status: 200, has: `"${id}":{"status":"unavailable"` }),
+    proof: nodesRespond({ path: '/api/v1/providers/health', status: 200, contains: `"${id}":{"status":"unavailable"` }),
   };
 }
 
-/**
- * Healthy clusters with a provider that is disabled on purpose or unused. The diagnosis must report nothing. See ../variation.ts for the
- * fields.
- */
 export const switchedOff: VariationGroup = {
   title: 'Disabled and unused providers',
   variations: [
     {
       id: 'preferred-member-off',
       title: "a rotation's preferred member was disabled by hand",
-      ...manuallyDisabledProvider('former', 20),
+      ...manuallyDisabledProvider('former', HIGHEST_WEIGHT),
     },
-    { id: 'spare-member-off', title: "a rotation's last member was disabled by hand", ...manuallyDisabledProvider('spare', 1) },
+    { id: 'spare-member-off', title: "a rotation's last member was disabled by hand", ...manuallyDisabledProvider('spare', LOWEST_WEIGHT) },
     { id: 'unused-provider-off', title: 'a provider that no route uses is switched off', ...manuallyDisabledProvider('unused') },
     {
       id: 'unused-provider-without-key',
       title: 'a provider that no route uses has no API key',
-      apply(site) {
-        const sample = { ...providerJson({ ...providerOf(site.lab.spec, 'beta'), id: 'sample' }), api_key_required: true, api_key: '' };
-        return configureNodes(site, (setup) => ({ ...setup, providers: { ...setup.providers, sample } }));
+      apply(context) {
+        const sample = { ...providerJson({ ...providerOf(context.lab.spec, 'beta'), id: 'sample' }), api_key_required: true, api_key: '' };
+        return configureNodes(context, (setup) => ({ ...setup, providers: { ...setup.providers, sample } }));
       },
-      proof: nodesRespond({ path: '/api/v1/providers/health', status: 200, has: '"sample":{"status":"error"' }),
+      proof: nodesRespond({ path: '/api/v1/providers/health', status: 200, contains: '"sample":{"status":"error"' }),
     },
   ],
 };

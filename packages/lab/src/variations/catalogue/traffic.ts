@@ -8,29 +8,32 @@ import { HAPROXY_EXAMPLE, haproxy } from '../proxies/haproxy.js';
 import { NGINX_EXAMPLE, nginx, PROXY_PASS } from '../proxies/nginx.js';
 import type { Upstream } from '../proxies/start-proxy.js';
 import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
-import type { Site, VariationGroup } from '../variation.js';
+import type { VariationContext, VariationGroup } from '../variation.js';
 
+// Each variation here is a healthy cluster whose balancer spreads traffic unevenly on purpose. Its `proof` checks that the setup is active.
+// The diagnosis must report nothing, except a warning that `says` requires or `maySay` allows. `sameAs` lists faults that look the same
+// from outside, and `unsteady` marks results that depend on timing or chance.
+
+/** The id of both the fault and the warning that a node gets no traffic. */
 const MISSES_NODE = 'balancer-misses-node';
 
 /** Returns a function that gives the last upstream one set of balancer parameters, and all others another. */
 const forLastUpstream =
-  (last: string, others = '') =>
+  ({ last = '', others = '' }) =>
   ({ isLast }: Upstream): string =>
     isLast ? last : others;
 
-const declareStandby = (site: Site): void => declareNodes(site, (node) => ({ standby: node === site.lab.nodes.at(-1) }));
+/** Declares the last node as a standby in the cluster file. */
+const declareStandby = (context: VariationContext): void =>
+  declareNodes(context, (node) => ({ standby: node === context.lab.nodes.at(-1) }));
 
-/**
- * Healthy clusters whose balancer spreads traffic unevenly on purpose. The diagnosis must report nothing, except the warning that `says`
- * requires or `maySay` allows. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
- */
 export const traffic: VariationGroup = {
   title: 'Not every node gets traffic',
   variations: [
     behindBalancer('nginx', {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
-      config: () => nginx({ parameters: forLastUpstream('backup') }),
+      config: () => nginx({ parameters: forLastUpstream({ last: 'backup' }) }),
       says: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
@@ -39,15 +42,15 @@ export const traffic: VariationGroup = {
       id: 'declared-standby',
       title: 'the last node is a hot standby, declared with `standby: true`',
       source: APACHE_EXAMPLE,
-      config: () => apache({ parameters: forLastUpstream('status=+H') }),
+      config: () => apache({ parameters: forLastUpstream({ last: 'status=+H' }) }),
       apply: declareStandby,
       proof: oneNodeGetsNoRequests,
     }),
     behindBalancer('haproxy', {
       id: 'blue-green',
       title: 'only the last node is live; the others have weight 0 and are declared as standby',
-      config: () => haproxy({ parameters: forLastUpstream('', 'weight 0') }),
-      apply: (site) => declareNodes(site, (node) => ({ standby: node !== site.lab.nodes.at(-1) })),
+      config: () => haproxy({ parameters: forLastUpstream({ others: 'weight 0' }) }),
+      apply: (context) => declareNodes(context, (node) => ({ standby: node !== context.lab.nodes.at(-1) })),
       proof: oneNodeGetsAllRequests,
     }),
     behindBalancer('caddy', {
@@ -61,8 +64,10 @@ export const traffic: VariationGroup = {
       id: 'canary',
       title: 'the last node gets one request in `oneIn`',
       ranges: { oneIn: [100, 400] },
-      config: ({ drawn, lab }) =>
-        nginx({ parameters: forLastUpstream('weight=1', `weight=${Math.round(drawn('oneIn') / (lab.nodes.length - 1))}`) }),
+      config({ chosenValue, lab }) {
+        const weightOfOthers = Math.round(chosenValue('oneIn') / (lab.nodes.length - 1));
+        return nginx({ parameters: forLastUpstream({ last: 'weight=1', others: `weight=${weightOfOthers}` }) });
+      },
       maySay: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
@@ -72,7 +77,7 @@ export const traffic: VariationGroup = {
       title: 'the last node is a larger machine and has a higher weight',
       unsteady: true,
       ranges: { weight: [2, 8] },
-      config: ({ drawn }) => haproxy({ parameters: forLastUpstream(`weight ${drawn('weight')}`) }),
+      config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),
       proof: upstreamsGet('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
     }),
     behindBalancer('nginx', {
@@ -101,7 +106,7 @@ export const traffic: VariationGroup = {
       title: 'HAProxy binds a client to a node with a cookie',
       source: HAPROXY_EXAMPLE,
       config: () => haproxy({ backend: ['cookie SERVERID insert indirect nocache'], parameters: ({ name }) => `cookie ${name}` }),
-      proof: entryResponds({ path: '/', status: 200, has: 'SERVERID=' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'SERVERID=' }),
     }),
     behindBalancer('apache', {
       id: 'apache-sticky-cookie',
@@ -111,23 +116,24 @@ export const traffic: VariationGroup = {
           directives: ['Header add Set-Cookie "ROUTEID=.%{BALANCER_WORKER_ROUTE}e; path=/" env=BALANCER_ROUTE_CHANGED'],
           pass: 'stickysession=ROUTEID',
         }),
-      proof: entryResponds({ path: '/', status: 200, has: 'ROUTEID=' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'ROUTEID=' }),
     }),
     behindBalancer('traefik', {
       id: 'traefik-sticky-cookie',
       title: 'Traefik binds a client to a node with a cookie',
       source: TRAEFIK_EXAMPLE,
       config: () => traefik({ loadBalancer: { sticky: { cookie: { name: 'node' } } } }),
-      proof: entryResponds({ path: '/', status: 200, has: 'set-cookie: node=' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'set-cookie: node=' }),
     }),
     {
       id: 'undeclared-node',
       title: 'a fourth node serves, which the cluster file does not name yet',
+      // The lab must be started with these options.
       ownLab: { nodes: 4 },
-      apply: (site) =>
-        editClusterFile(site, (document) => ({
+      apply: (context) =>
+        editClusterFile(context, (document) => ({
           ...document,
-          nodes: document.nodes.filter(({ id }) => id !== site.lab.nodes.at(-1)?.spec.name),
+          nodes: document.nodes.filter(({ id }) => id !== context.lab.nodes.at(-1)?.spec.name),
         })),
       says: 'balancer-uses-unknown-upstream',
       proof: upstreamsGet(
@@ -150,7 +156,7 @@ export const traffic: VariationGroup = {
           server: 'proxy_cache_key $request_uri$http_authorization; proxy_cache_valid 200 1m; add_header x-cache $upstream_cache_status;',
           locations: `location / { proxy_buffering on; proxy_cache pages; ${PROXY_PASS} } location ~ completions$ { ${PROXY_PASS} }`,
         }),
-      proof: entryResponds({ path: '/', status: 200, has: 'x-cache' }),
+      proof: entryResponds({ path: '/', status: 200, contains: 'x-cache' }),
     }),
   ],
 };

@@ -1,13 +1,14 @@
 import { configureNodes, declareNodes } from '../changes.js';
 import { type Address, sendAsApplication } from '../proofs/application.js';
-import type { Site, Variation, VariationGroup } from '../variation.js';
+import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
 const WORKERS = 2;
+/** The number of requests, each on a new connection, that are sent to reach every worker of a node. */
 const CONNECTIONS = 6;
 
 /**
- * Counts the processes behind an address. Each process orders the methods in the `Allow` header differently when it rejects HEAD on this
- * path.
+ * Counts the processes behind an address. A node rejects HEAD on the path below with an `Allow` header, and each process lists the methods
+ * in that header in a different order.
  */
 async function countProcesses(address: Address): Promise<number> {
   const orders = new Set<string>();
@@ -18,13 +19,15 @@ async function countProcesses(address: Address): Promise<number> {
   return orders.size;
 }
 
-const startWorkers = (site: Site): Promise<void> => configureNodes(site, (setup) => ({ ...setup, workers: WORKERS }));
+const startWorkers = (context: VariationContext): Promise<void> => configureNodes(context, (setup) => ({ ...setup, workers: WORKERS }));
 
+/** The fields that both variations share. `proof` checks that the workers are running. */
 const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'> = {
-  // The lab starts a released node with its main.py, which cannot have workers.
+  // Only fake nodes can have workers: the lab starts real AISBF with its main.py, which runs a single process.
   fakeOnly: true,
+  // This fault is invisible with several workers.
   masks: ['node-keeps-user-config'],
-  // The proofs of these faults need every request to reach the memory of the same process.
+  // These faults cannot be injected, because verifying them needs every request to reach the same process.
   excludes: ['limit-counted-per-node', 'node-rate-limits', 'node-keeps-tokens', 'node-stale-user-config'],
   proof: {
     text: 'new connections to each node get two different `Allow` headers',
@@ -36,8 +39,8 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
 };
 
 /**
- * Healthy clusters whose nodes run several worker processes. Unless the cluster file declares them, the diagnosis must give the warning
- * that `says` names. The other fields are described in ../variation.ts.
+ * Healthy clusters ("variations") whose nodes run several worker processes. Unless the cluster file declares the workers, the diagnosis must
+ * give the warning that `says` names.
  */
 export const workers: VariationGroup = {
   title: 'Several workers',
@@ -53,9 +56,9 @@ export const workers: VariationGroup = {
       ...WITH_WORKERS,
       id: 'two-workers-declared',
       title: 'each node runs two workers, declared with `workers: 2`',
-      apply(site) {
-        declareNodes(site, () => ({ workers: WORKERS }));
-        return startWorkers(site);
+      apply(context) {
+        declareNodes(context, () => ({ workers: WORKERS }));
+        return startWorkers(context);
       },
     },
   ],

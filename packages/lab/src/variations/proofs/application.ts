@@ -6,12 +6,16 @@ import { omitUndefined } from '../../omit-undefined.js';
 import { type Reply, type SendOptions, send } from '../../send.js';
 import { identityOf } from '../../spec/spec.js';
 
+// Sends requests to the lab as an application would. The lab uses them to check that a cluster setup is active and healthy.
+
 export const CHAT_PATH = '/api/v1/chat/completions';
 
 /** An address as the cluster file declares it. */
 export interface Address {
   readonly url: string;
+  /** The `Host` header, if it differs from the URL. */
   readonly host?: string;
+  /** `ca` is the path of the CA certificate to trust. */
   readonly tls?: { readonly ca: string };
 }
 
@@ -21,7 +25,8 @@ export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().en
 /** Sends a request as an application would, with the User-Agent of OpenAI's client library. */
 export async function sendAsApplication({ url, host, tls }: Address, path: string, options: SendOptions = {}): Promise<Reply> {
   const headers = { 'user-agent': 'OpenAI/Python 1.51.0', ...omitUndefined({ host }), ...options.headers };
-  return send(`${url}${path}`, { ...options, headers, ...(tls === undefined ? {} : { ca: await readFile(tls.ca, 'utf8') }) });
+  const trust = tls === undefined ? {} : { ca: await readFile(tls.ca, 'utf8') };
+  return send(`${url}${path}`, { ...options, headers, ...trust });
 }
 
 /** Returns the body of a chat with a unique prompt, which no cache holds. */
@@ -33,6 +38,7 @@ export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
   for (const { id, model, identities } of lab.spec.routes) {
     const caller = identityOf(lab.spec, identities[0] ?? '');
     const path = caller.username === undefined ? CHAT_PATH : `/api/u/${caller.username}/chat/completions`;
+    // The lab writes a model as `rotation:x`, but the API expects `rotation/x`.
     const request = { token: lab.token(caller.id), json: newChat(model.replace(':', '/')) };
     const reply = await sendAsApplication(entryOf(lab), path, request);
     if (reply.status !== 200 || !reply.text.includes('"choices"')) failing.push(`${id} gets ${summarizeReply(reply)}`);

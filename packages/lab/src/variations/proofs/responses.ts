@@ -4,6 +4,16 @@ import type { Reply, SendOptions } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from './application.js';
 
+// A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `text` describes it in the docs. Its `run` returns
+// whether the variation is active (`inForce`) and what was observed (`seen`). The "entry" is the address that applications call.
+
+const MAX_QUOTED_CHARACTERS = 600;
+/** `rejectsBeyondLimit` sends twice the limit, plus this many requests. */
+const EXTRA_REQUESTS = 10;
+
+/** Returns the token that the lab uses for its own requests. */
+const labTokenOf = (lab: Lab): string => lab.internals.secrets.own;
+
 /** A GET request and the response that it must get. */
 interface Exchange {
   readonly path: string;
@@ -11,29 +21,31 @@ interface Exchange {
   readonly withoutToken?: true;
   readonly status: number;
   /** Text that must occur in the body or in a header line (`name: value`). */
-  readonly has?: string;
+  readonly contains?: string;
 }
 
 const headersAndBody = ({ headers, text }: Reply): string =>
   [...Object.entries(headers).map(([name, value]) => `${name}: ${value}`), text].join('\n');
 
 function responseProof(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: Exchange): VariationProof {
-  const { path, headers = {}, withoutToken, status, has = '' } = exchange;
+  const { path, headers = {}, withoutToken, status, contains = '' } = exchange;
   const headerPhrases = Object.entries(headers).map(([name, value]) => ` with \`${name}: ${value}\``);
+  const tokenPhrase = withoutToken ? ' without a token' : '';
+  const contentPhrase = contains === '' ? '' : ` and \`${contains}\``;
   return {
-    text: `\`GET ${path}\`${headerPhrases.join('')}${withoutToken ? ' without a token' : ''} gets ${status}${has && ` and \`${has}\``} ${where}`,
+    text: `\`GET ${path}\`${headerPhrases.join('')}${tokenPhrase} gets ${status}${contentPhrase} ${where}`,
     async run({ lab }) {
-      const request = { headers, ...(withoutToken ? {} : { token: lab.internals.secrets.own }) };
+      const request = { headers, ...(withoutToken ? {} : { token: labTokenOf(lab) }) };
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
       return {
-        inForce: replies.every((reply) => reply.status === status && headersAndBody(reply).includes(has)),
+        inForce: replies.every((reply) => reply.status === status && headersAndBody(reply).includes(contains)),
         seen: replies.map(summarizeReply).join('; '),
       };
     },
   };
 }
 
-/** Returns a proof (a check that a variation is active) that the cluster's entry responds as described. */
+/** Returns a proof that the cluster's entry responds as described. */
 export const entryResponds = (exchange: Exchange): VariationProof => responseProof('at the entry', (lab) => [entryOf(lab)], exchange);
 
 /** Returns a proof that every node responds as described. */
@@ -46,8 +58,11 @@ export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stre
     text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,
     async run({ lab }) {
       const json = { ...newChat(`${provider}/chat-model`), stream };
-      const reply = await sendAsApplication(entryOf(lab), CHAT_PATH, { token: lab.internals.secrets.own, json });
-      return { inForce: reply.status === 200 && pattern.test(reply.text), seen: `${reply.status} ${reply.text.slice(0, 600)}` };
+      const reply = await sendAsApplication(entryOf(lab), CHAT_PATH, { token: labTokenOf(lab), json });
+      return {
+        inForce: reply.status === 200 && pattern.test(reply.text),
+        seen: `${reply.status} ${reply.text.slice(0, MAX_QUOTED_CHARACTERS)}`,
+      };
     },
   };
 }
@@ -59,9 +74,12 @@ export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stre
 export function rejectsBeyondLimit(status: number, requestName: string, path: string, request: SendOptions = {}): VariationProof {
   return {
     text: `${requestName} beyond the limit get ${status}`,
-    async run({ lab, drawn }) {
+    async run({ lab, chosenValue }) {
       const sendOne = () => sendAsApplication(entryOf(lab), path, request);
-      const replies = [...(await Promise.all(Array.from({ length: 2 * drawn('limit') + 10 }, sendOne))), await sendOne()];
+      const burstSize = 2 * chosenValue('limit') + EXTRA_REQUESTS;
+      const burstReplies = await Promise.all(Array.from({ length: burstSize }, sendOne));
+      // A limit that counts errors may act only on a request that follows the burst.
+      const replies = [...burstReplies, await sendOne()];
       const rejected = replies.filter((reply) => reply.status === status).length;
       return { inForce: rejected > 0 && rejected < replies.length, seen: `${rejected} of ${replies.length} get ${status}` };
     },

@@ -1,7 +1,10 @@
 import { formatKeyList, keysWrittenBy } from '../../faults/observe/response-keys.js';
 import type { VariationProof } from '../variation.js';
 
-/** Returns a proof (a check that a variation is active) that an SQL condition is true in the lab's database. */
+// A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `text` describes it in the docs. Its `run` returns
+// whether the variation is active (`inForce`) and what was observed (`seen`). The proofs here query MySQL and Redis.
+
+/** Returns a proof that an SQL condition is true in the lab's database. */
 export const databaseConfirms = (condition: string): VariationProof => ({
   text: `\`${condition}\` holds`,
   async run({ lab }) {
@@ -14,8 +17,8 @@ export const databaseConfirms = (condition: string): VariationProof => ({
 export const redisReplies = (command: string, expectedText: string): VariationProof => ({
   text: `\`${command}\` returns \`${expectedText}\``,
   async run({ lab }) {
-    const seen = await lab.redis.command(...command.split(' ')).then(String, String);
-    return { inForce: seen.includes(expectedText), seen };
+    const replyOrError = await lab.redis.command(...command.split(' ')).then(String, String);
+    return { inForce: replyOrError.includes(expectedText), seen: replyOrError };
   },
 });
 

@@ -4,39 +4,43 @@ import type { LabNode } from '../../lab-parts.js';
 import { declareNodes, editClusterFile } from '../changes.js';
 import { LAB_BALANCER_FAULTS } from '../fault-families.js';
 import type { ProgramName } from '../programs.js';
-import type { Site, Variation } from '../variation.js';
+import type { Variation, VariationContext } from '../variation.js';
 import { type ProxyConfig, startProxy, upstreamAt } from './start-proxy.js';
 
+/** The cluster file's section on the address that applications call. */
 type Entry = ClusterDocument['entry'];
 
 interface BalancerVariation extends Omit<Variation, 'needs'> {
-  config(site: Site): ProxyConfig | Promise<ProxyConfig>;
+  /** Returns the balancer's configuration. */
+  config(context: VariationContext): ProxyConfig | Promise<ProxyConfig>;
   /** Adjusts the `entry` section of the cluster file, if the default does not fit. */
-  entry?(defaultEntry: Entry, site: Site): Entry;
-  /** True if the balancer counts requests. It is then restarted after the proof, to reset its counters. */
-  readonly counts?: true;
+  entry?(defaultEntry: Entry, context: VariationContext): Entry;
+  /** True if the balancer counts requests. The requests that verify the setup would count too, so it is restarted after them. */
+  readonly countsRequests?: true;
 }
 
 /**
  * Defines a variation (a healthy cluster setup) whose entry is a real balancer. Applying it starts the program and points the cluster file
- * at it. The balancer reaches the nodes over the same links (`wires`) as the lab's own.
+ * at it. The balancer reaches the nodes through the same TCP proxies (`wires`) as the lab's own balancer.
  */
-export function behindBalancer(program: ProgramName, { config, entry, counts, ...variation }: BalancerVariation): Variation {
+export function behindBalancer(program: ProgramName, { config, entry, countsRequests, ...variation }: BalancerVariation): Variation {
   return {
     ...variation,
     needs: [program],
+    // These faults cannot be injected into the variation.
     excludes: [...LAB_BALANCER_FAULTS, ...(variation.excludes ?? [])],
-    async apply(site) {
-      const { nodes } = site.lab;
+    async apply(context) {
+      const { nodes } = context.lab;
       const upstreamOf = (node: LabNode) => upstreamAt(node.spec.name, node.wires.balancer.port, node === nodes.at(-1));
-      const configured = await config(site);
-      const proxy = await startProxy(site, configured, nodes.map(upstreamOf));
-      if (counts) site.afterProof(proxy.restart);
-      const header = configured.names === undefined ? {} : { upstreamHeader: UPSTREAM_HEADER };
+      const proxyConfig = await config(context);
+      const proxy = await startProxy(context, proxyConfig, nodes.map(upstreamOf));
+      if (countsRequests) context.afterProof(proxy.restart);
+      const header = proxyConfig.identifiesUpstreamBy === undefined ? {} : { upstreamHeader: UPSTREAM_HEADER };
       const defaultEntry = { url: `http://${proxy.address}`, ...header, maxBodyBytes: MAX_BODY_BYTES };
-      editClusterFile(site, (document) => ({ ...document, entry: entry?.(defaultEntry, site) ?? defaultEntry }));
-      if (configured.names === 'address') declareNodes(site, (node) => ({ upstream: upstreamOf(node).address }));
-      await variation.apply?.(site);
+      editClusterFile(context, (document) => ({ ...document, entry: entry?.(defaultEntry, context) ?? defaultEntry }));
+      // The checker needs each node's address to recognise the node in the balancer's response header.
+      if (proxyConfig.identifiesUpstreamBy === 'address') declareNodes(context, (node) => ({ upstream: upstreamOf(node).address }));
+      await variation.apply?.(context);
     },
   };
 }

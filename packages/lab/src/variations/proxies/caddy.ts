@@ -18,7 +18,7 @@ interface CaddyOptions {
 export const caddy = ({ site = [], matcher = '*', proxy = [] }: CaddyOptions = {}): ProxyConfig => ({
   program: 'caddy',
   fileName: 'Caddyfile',
-  names: 'address',
+  identifiesUpstreamBy: 'address',
   args: ({ file }) => ['run', '--config', file, '--adapter', 'caddyfile'],
   text: ({ listen, upstreams }) => `{
   admin off

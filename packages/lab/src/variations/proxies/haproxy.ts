@@ -15,11 +15,13 @@ interface HaproxyOptions {
   parameters?(upstream: Upstream): string;
 }
 
+const serverLine = ({ name, address }: Upstream, parameters = ''): string => `server ${name} ${address} ${parameters}`;
+
 /** Returns a configuration of HAProxy as a round-robin balancer. In HTTP mode, a response header names the upstream. */
 export const haproxy = ({ mode = 'http', frontend = [], backend = [], sections = '', parameters }: HaproxyOptions = {}): ProxyConfig => ({
   program: 'haproxy',
   fileName: 'haproxy.cfg',
-  names: mode === 'http' ? 'name' : undefined,
+  identifiesUpstreamBy: mode === 'http' ? 'name' : undefined,
   args: ({ file }) => ['-db', '-f', file],
   text: ({ listen, upstreams }) => `global
   maxconn 450
@@ -42,5 +44,5 @@ frontend entry
 backend aisbf
   ${mode === 'http' ? `http-response set-header ${UPSTREAM_HEADER} %s` : ''}
   ${backend.join('\n  ')}
-  ${upstreams.map((upstream) => `server ${upstream.name} ${upstream.address} ${parameters?.(upstream) ?? ''}`).join('\n  ')}`,
+  ${upstreams.map((upstream) => serverLine(upstream, parameters?.(upstream))).join('\n  ')}`,
 });

@@ -21,9 +21,13 @@ export interface NginxOptions {
 
 export const PROXY_PASS = 'proxy_pass http://aisbf;';
 
+/** nginx has a temporary folder for each of these. The defaults are system paths, so they are moved into the lab's folder. */
 const TEMP_PATH_KINDS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
+/** The directives that `untuned` omits. */
 const TUNING = `client_max_body_size 20m; proxy_http_version 1.1; proxy_buffering off; proxy_read_timeout 300s;
     add_header ${UPSTREAM_HEADER} $upstream_addr always;`;
+
+const serverLine = ({ address }: Upstream, parameters = ''): string => `server ${address} ${parameters};`;
 
 /**
  * Returns a configuration of nginx as a balancer. It runs as a single process, because workers started by root would switch to a user who
@@ -32,7 +36,7 @@ const TUNING = `client_max_body_size 20m; proxy_http_version 1.1; proxy_bufferin
 export const nginx = (options: NginxOptions = {}): ProxyConfig => ({
   program: 'nginx',
   fileName: 'nginx.conf',
-  names: options.untuned ? undefined : 'address',
+  identifiesUpstreamBy: options.untuned ? undefined : 'address',
   args: ({ folder, file }) => ['-p', folder, '-c', file, '-e', 'stderr'],
   text: ({ listen, upstreams }) => `daemon off; master_process off; pid nginx.pid; error_log stderr;
 events { worker_connections 1024; }
@@ -42,7 +46,7 @@ http {
   ${options.http ?? ''}
   upstream aisbf {
     ${options.upstream ?? ''}
-    ${upstreams.map((upstream) => `server ${upstream.address} ${options.parameters?.(upstream) ?? ''};`).join(' ')}
+    ${upstreams.map((upstream) => serverLine(upstream, options.parameters?.(upstream))).join(' ')}
   }
   server {
     listen ${listen} ${options.listen ?? ''};

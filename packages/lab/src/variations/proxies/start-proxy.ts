@@ -4,13 +4,15 @@ import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import { listens } from '../../faults/observe/tcp.js';
 import { startChild } from '../../process/child.js';
 import { type ProgramName, programPath } from '../programs.js';
-import type { Site } from '../variation.js';
+import type { VariationContext } from '../variation.js';
 
+/** A server to which the proxy forwards requests. */
 export interface Upstream {
   readonly name: string;
   /** `host:port`. */
   readonly address: string;
   readonly port: number;
+  /** True for the last server of the list, which some configurations treat specially, for example as a backup. */
   readonly isLast: boolean;
 }
 
@@ -30,7 +32,7 @@ export interface ProxyConfig {
   readonly program: ProgramName;
   readonly fileName: string;
   /** Whether the proxy's response header identifies the upstream by name or by address. Undefined if it adds no such header. */
-  readonly names?: 'name' | 'address' | undefined;
+  readonly identifiesUpstreamBy?: 'name' | 'address' | undefined;
   /** Returns the content of the configuration file. */
   text(instance: ProxyInstance): string;
   args(instance: ProxyInstance): readonly string[];
@@ -45,8 +47,9 @@ export const IDLE_SECONDS = 2;
 
 const READY_TIMEOUT_MS = 60_000;
 
-/** Starts a real proxy, such as nginx, on a free port. It stops when the variation is reverted. */
-export async function startProxy({ lab, onRevert }: Site, config: ProxyConfig, upstreams: readonly Upstream[]) {
+/** Starts a real proxy, such as nginx, on a free port. It stops when the current variation (a cluster setup under test) is reverted. */
+export async function startProxy({ lab, onRevert }: VariationContext, config: ProxyConfig, upstreams: readonly Upstream[]) {
+  // The warden owns the lab's temporary folder, and releases processes and ports when the lab stops.
   const { warden } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();

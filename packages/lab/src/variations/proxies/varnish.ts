@@ -8,7 +8,7 @@ import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 /** The example that this configuration follows. */
 export const VARNISH_EXAMPLE = 'https://varnish-cache.org/docs/trunk/users-guide/vcl-backends.html';
 
-/** Returns the arguments that point Varnish at its modules. An unpacked copy would otherwise search the system's path. */
+/** Returns the arguments that point Varnish at its modules. A copy that was only unpacked, not installed, would not find them otherwise. */
 function modulePath(binary: string): readonly string[] {
   const lib = join(binary, '../../lib');
   const found = readdirSync(lib)
@@ -17,16 +17,20 @@ function modulePath(binary: string): readonly string[] {
   return found === undefined ? [] : ['-p', `vmod_path=${found}`];
 }
 
-/**
- * Returns a configuration of Varnish as a round-robin balancer. A response header names the upstream.
- * @param receive statements of `vcl_recv`, before the built-in ones
- * @param backend further attributes of each backend
- */
-export const varnish = (receive = '', backend = ''): ProxyConfig => ({
+interface VarnishOptions {
+  /** Statements of `vcl_recv`, before the built-in ones. */
+  readonly receive?: string;
+  /** Further attributes of each backend. */
+  readonly backend?: string;
+}
+
+/** Returns a configuration of Varnish as a round-robin balancer. A response header names the upstream. */
+export const varnish = ({ receive = '', backend = '' }: VarnishOptions = {}): ProxyConfig => ({
   program: 'varnish',
   fileName: 'default.vcl',
-  names: 'name',
+  identifiesUpstreamBy: 'name',
   args: ({ listen, folder, file, binary }) => [
+    // Varnish runs in the foreground, without a jail or management port, and with little memory and few threads.
     ...'-j none -F -T none -s malloc,16m -l 2m -p thread_pool_min=20'.split(' '),
     ...['-a', listen, '-n', join(folder, 'work'), '-f', file, '-p', `backend_idle_timeout=${IDLE_SECONDS}`],
     ...modulePath(binary),

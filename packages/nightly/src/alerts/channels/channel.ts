@@ -12,7 +12,7 @@ export interface Channel {
   /** The channel's key under `notify:` in the cluster file. */
   readonly name: string;
   /**
-   * Makes one attempt to send the alert, and aborts it when the context's signal does.
+   * Makes one attempt to send the alert. The context's signal aborts the attempt.
    * @param previous the last message about the same finding
    * @throws {ServiceError} if it was not accepted
    */

@@ -5,6 +5,8 @@ import { detailsOf, titleOf } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
+// The notification channels for Slack and Microsoft Teams. `terminalText` neutralises control characters, which may come from the cluster.
+
 /**
  * Escapes a text for Slack. Even with `mrkdwn: false`, Slack treats these 3 characters as markup for links and mentions
  * (https://docs.slack.dev/messaging/formatting-message-text#escaping).

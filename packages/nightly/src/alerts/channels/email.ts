@@ -11,17 +11,21 @@ export const mailHeader = (text: string): string => terminalText(text).replace(/
 
 type Email = NonNullable<NonNullable<Cluster['notify']>['email']>;
 
+const SMTPS_PORT = 465;
+const SUBMISSION_PORT = 587;
+
 /**
- * Nodemailer has a timeout for each step but no overall one, and cannot abort a mail. We therefore open the socket ourselves, and the signal
- * closes it. The default ports are Nodemailer's (https://nodemailer.com/extras/smtp-connection/, "Options reference").
+ * Creates a mail transport that the signal can abort. Nodemailer has no overall timeout and cannot abort a mail, so we open the socket
+ * ourselves. The default ports are Nodemailer's (https://nodemailer.com/extras/smtp-connection/, "Options reference").
  */
 async function transportTo(url: string, signal: AbortSignal) {
   const { createTransport } = await import('nodemailer');
   return createTransport({
     url,
     getSocket({ host, port, secure, localAddress }, done) {
-      const connection = connect({ host, port: Number(port) || (secure ? 465 : 587), localAddress, signal });
-      // Nodemailer reports errors while it uses the connection; the abort may come later.
+      const defaultPort = secure ? SMTPS_PORT : SUBMISSION_PORT;
+      const connection = connect({ host, port: Number(port) || defaultPort, localAddress, signal });
+      // An abort after Nodemailer has finished emits an error, which would crash the process without a listener.
       connection.on('error', () => undefined);
       once(connection, 'connect').then(() => done(null, { connection }), done);
     },
@@ -31,9 +35,9 @@ async function transportTo(url: string, signal: AbortSignal) {
 /** SMTP's 4xx is temporary, its 5xx permanent (RFC 5321, 4.2.1 "Reply Code Severities and Theory"). */
 function toServiceError(cause: unknown): ServiceError {
   const status = cause instanceof Error && 'responseCode' in cause ? Number(cause.responseCode) : undefined;
-  // An error without a status stops all deliveries on this channel. A failed login for each message could lock the account.
-  if (cause instanceof Error && 'code' in cause && cause.code === 'EAUTH')
-    return new ServiceError(causeOf(cause), { cause, isTemporary: status !== undefined && status < 500 });
+  const isLoginFailure = cause instanceof Error && 'code' in cause && cause.code === 'EAUTH';
+  // The status is left out on purpose: an error without one stops all deliveries on this channel. Repeated logins could lock the account.
+  if (isLoginFailure) return new ServiceError(causeOf(cause), { cause, isTemporary: status !== undefined && status < 500 });
   return new ServiceError(
     causeOf(cause),
     status === undefined ? { cause, isTemporary: true } : { cause, status, isTemporary: status < 500 },
@@ -43,20 +47,21 @@ function toServiceError(cause: unknown): ServiceError {
 /** Sends one email for each alert. */
 export const email = ({ smtp, from, to }: Email): Channel => ({
   name: 'email',
-  async send(alert, { signal: limit, warn }) {
+  async send(alert, { signal: timeLimit, warn }) {
     if (!/^smtps?:\/\//i.test(smtp.reveal())) throw new ServiceError('not a valid address: it must begin with smtps:// or smtp://');
     const finished = new AbortController();
-    const signal = AbortSignal.any([limit, finished.signal]);
+    const signal = AbortSignal.any([timeLimit, finished.signal]);
     const transport = await transportTo(smtp.reveal(), signal);
     const mail = { from, to: [...to], subject: mailHeader(titleOf(alert)), text: terminalText(`${detailsOf(alert).join('\n')}\n`) };
     try {
       signal.throwIfAborted();
-      const { rejected } = await Promise.race([transport.sendMail(mail), once(signal, 'abort').then(() => Promise.reject(signal.reason))]);
+      const rejectOnAbort = () => once(signal, 'abort').then(() => Promise.reject(signal.reason));
+      const { rejected } = await Promise.race([transport.sendMail(mail), rejectOnAbort()]);
       // Nodemailer reports success as long as one recipient was accepted.
       for (const address of rejected)
         warn(`Failed to send mail to ${address}: the mail server rejected this recipient. Please check notify.email.to.`);
     } catch (cause) {
-      throw limit.aborted ? new ServiceError('no response from the mail server (timed out)', { cause }) : toServiceError(cause);
+      throw timeLimit.aborted ? new ServiceError('no response from the mail server (timed out)', { cause }) : toServiceError(cause);
     } finally {
       transport.close();
       finished.abort();

@@ -3,6 +3,7 @@ import type { Cluster } from 'aisbf-check';
 import { type SendContext, ServiceError, type ServiceRequest, sendRequest } from 'aisbf-check/runs';
 import { once } from 'es-toolkit';
 
+/** The settings under `notify.github` in the cluster file. */
 export type Github = NonNullable<NonNullable<Cluster['notify']>['github']>;
 
 const LABEL = 'aisbf-check';
@@ -10,7 +11,7 @@ const PAGE_SIZE = 100;
 /** An unfiltered list is capped, because a repository may have thousands of issues. */
 const MAX_UNFILTERED_PAGES = 3;
 
-/** Octokit wraps what its `fetch` throws. */
+/** Returns the ServiceError that our `fetch` threw, which Octokit wraps in an error of its own. Other errors are returned unchanged. */
 export const unwrapped = (error: unknown): unknown => (error instanceof Error && error.cause instanceof ServiceError ? error.cause : error);
 
 /** Returns a client for the issues of a GitHub repository. It fetches each list of issues only once. */
@@ -24,12 +25,14 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
     const read = async (page: number) =>
       (await send('GET /repos/{owner}/{repo}/issues', { owner, repo, ...filter, state: 'all', per_page: PAGE_SIZE, page })).data;
     const issues = await read(1);
+    // A page that is not full is the last one.
     for (let page = 2; page <= maxPages && issues.length === PAGE_SIZE * (page - 1); page += 1) issues.push(...(await read(page)));
+    // GitHub lists pull requests among the issues.
     return issues.filter((issue) => issue.pull_request === undefined);
   }
 
   /** Returns the name of the token's user, or undefined for the token of an app or a workflow job. */
-  async function login(): Promise<string | undefined> {
+  async function tokenUserName(): Promise<string | undefined> {
     try {
       return (await send('GET /user')).data.login;
     } catch (error) {
@@ -40,14 +43,18 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
   }
 
   const labelled = once(() => list({ labels: LABEL }));
-  // GitHub silently drops the labels of a user without push access (https://docs.github.com/en/rest/issues/issues#create-an-issue).
-  // Filtering by author distinguishes our issue from a copy of its text that someone else posted.
+  // The label may be missing: GitHub silently drops the labels of a user without push access
+  // (https://docs.github.com/en/rest/issues/issues#create-an-issue). So we also list issues by author, which excludes copies by others.
   const authored = once(async () => {
-    const creator = await login();
-    return creator === undefined ? (await list({}, MAX_UNFILTERED_PAGES)).filter(({ user }) => user?.type !== 'User') : list({ creator });
+    const creator = await tokenUserName();
+    if (creator !== undefined) return list({ creator });
+    // The token of an app has no user name, so the issues of all bots count.
+    const recentIssues = await list({}, MAX_UNFILTERED_PAGES);
+    return recentIssues.filter(({ user }) => user?.type !== 'User');
   });
 
   return {
+    /** Finds our issue whose body contains the given text. */
     async find(mark: string): Promise<{ readonly number: number; readonly state: string } | undefined> {
       const hasMark = ({ body }: { readonly body?: string | null }) => body?.includes(mark);
       return (await labelled()).find(hasMark) ?? (await authored()).find(hasMark);

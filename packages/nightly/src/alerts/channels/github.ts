@@ -8,7 +8,10 @@ import { shorten } from './shorten.js';
 
 /** GitHub's documentation names no limits; it rejects titles above 256 characters and bodies above 65,536 with HTTP 422. */
 const MAX_TITLE_LENGTH = 256;
+/** This limit for each line keeps an alert's body below GitHub's limit. */
 const MAX_LINE_LENGTH = 4_000;
+/** GitHub responds with one of these if the token lacks a permission. */
+const PERMISSION_STATUSES = [401, 403, 404];
 
 /** Returns the hidden marker by which the issue of a finding is found again. */
 const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-check ${encodeURIComponent(`${cluster}/${fingerprint}`)} -->`;
@@ -17,10 +20,12 @@ const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-che
 function textOf(alert: Alert): string {
   const { next, ...withoutCommand } = alert;
   const lines = [titleOf(alert), ...detailsOf(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
-  return `${[...lines, ...(next === undefined ? [] : ['Next:', markdownCode(next, 'sh')])].join('\n\n')}\n`;
+  const commandLines = next === undefined ? [] : ['Next:', markdownCode(next, 'sh')];
+  return `${[...lines, ...commandLines].join('\n\n')}\n`;
 }
 
-async function update(issues: Issues, alert: Alert): Promise<void> {
+/** Creates the issue of the alert's finding, or comments on the existing one and opens or closes it. */
+async function createOrUpdateIssue(issues: Issues, alert: Alert): Promise<void> {
   const issue = await issues.find(issueMarker(alert));
   const state = alert.kind === 'resolved' ? 'closed' : 'open';
   if (issue === undefined) {
@@ -31,8 +36,12 @@ async function update(issues: Issues, alert: Alert): Promise<void> {
   if (issue.state !== state) await issues.setState(issue.number, state);
 }
 
+/** Adds advice on the token's permissions to an error that missing permissions may have caused. */
 function withAdvice(error: unknown, repository: string): unknown {
-  if (!(error instanceof ServiceError) || error.failure.isTemporary || ![401, 403, 404].includes(error.failure.status ?? 0)) return error;
+  if (!(error instanceof ServiceError)) return error;
+  const { isTemporary, status } = error.failure;
+  const mayLackPermission = !isTemporary && status !== undefined && PERMISSION_STATUSES.includes(status);
+  if (!mayLackPermission) return error;
   const advice = `check that notify.github.token has the permission "issues: write" in ${repository}`;
   return new ServiceError(error.message, { ...error.failure, cause: error, advice });
 }
@@ -45,7 +54,7 @@ export function github(settings: Github): Channel {
     async send(alert, context) {
       issues ??= issuesOf(settings, context);
       try {
-        await update(issues, alert);
+        await createOrUpdateIssue(issues, alert);
       } catch (error) {
         // The issue may have been created despite the error, so the next attempt must fetch the lists again.
         issues = undefined;

@@ -12,14 +12,21 @@ const MAX_KEY_LENGTH = 255;
 const MAX_SUMMARY_LENGTH = 1024;
 /** An event may have 512 KB ("Overview", "Size Limits"). */
 const MAX_LINE_LENGTH = 20_000;
+/** A hashed key keeps this many characters of the original, so that people can still recognise it. */
+const READABLE_KEY_LENGTH = 60;
 
 /** The severities to which a finding can escalate. */
 const HIGHER_SEVERITIES = ['error', 'critical'] as const;
 
-/** Hashes the key only if it is too long, so that alerts opened by earlier versions can still be resolved. */
+/**
+ * Returns the key by which PagerDuty identifies the alert of a finding. The key is hashed only if it is too long, so that alerts opened by
+ * earlier versions can still be resolved.
+ * @param risenTo the new severity, if the finding has become more severe
+ */
 function dedupKey({ cluster, fingerprint }: Alert, risenTo?: Alert['severity']): string {
-  const key = `${cluster}/${fingerprint}${risenTo === undefined ? '' : ` (now ${risenTo})`}`;
-  return [...key].length <= MAX_KEY_LENGTH ? key : `${shorten(key, 60)} ${createHash('sha256').update(key).digest('hex')}`;
+  const severitySuffix = risenTo === undefined ? '' : ` (now ${risenTo})`;
+  const key = `${cluster}/${fingerprint}${severitySuffix}`;
+  return [...key].length <= MAX_KEY_LENGTH ? key : `${shorten(key, READABLE_KEY_LENGTH)} ${createHash('sha256').update(key).digest('hex')}`;
 }
 
 const payloadOf = (alert: Alert) => ({
@@ -34,22 +41,24 @@ const payloadOf = (alert: Alert) => ({
 });
 
 /**
- * One alert for each finding, which is resolved with it. A trigger with the key of an open alert only adds a log entry ("Event Action Behavior"),
- * so a finding that becomes more severe gets a second key, and pages again.
+ * Opens a PagerDuty alert for each finding, and resolves the alert when the finding is gone. A trigger with the key of an open alert only adds a
+ * log entry ("Event Action Behavior"), so a finding that becomes more severe gets a second key, and pages again.
  */
 export const pagerduty = ({ routingKey, url }: NonNullable<NonNullable<Cluster['notify']>['pagerduty']>): Channel => ({
   name: 'pagerduty',
   async send(alert, context, previous) {
     const enqueue = (key: string, event: object) =>
       postJson(`${url}/v2/enqueue`, JSON.stringify({ routing_key: routingKey.reveal(), dedup_key: key, ...event }), context);
-    if (alert.kind !== 'resolved')
-      return enqueue(dedupKey(alert, alert.kind === 'worse' ? alert.severity : undefined), {
-        event_action: 'trigger',
-        payload: payloadOf(alert),
-      });
-    // We know only the last message, so we resolve every possible key; one without an open alert is ignored ("Alert De-Duplication").
-    // The original key comes last: after a failed request the history still considers it open, and would not page if the finding returned.
-    for (const risenTo of [...(previous?.kind === 'new' ? [] : HIGHER_SEVERITIES), undefined])
-      await enqueue(dedupKey(alert, risenTo), { event_action: 'resolve' });
+    if (alert.kind !== 'resolved') {
+      const risenTo = alert.kind === 'worse' ? alert.severity : undefined;
+      return enqueue(dedupKey(alert, risenTo), { event_action: 'trigger', payload: payloadOf(alert) });
+    }
+    // Unless the last message was the first one, the severity may have risen. PagerDuty ignores a key without an open alert
+    // ("Alert De-Duplication"), so we resolve every possible key.
+    const possibleRises = previous?.kind === 'new' ? [] : HIGHER_SEVERITIES;
+    for (const risenTo of possibleRises) await enqueue(dedupKey(alert, risenTo), { event_action: 'resolve' });
+    // The original key comes last. If an earlier request fails, our history keeps the alert open, and so must PagerDuty: we would not page
+    // again if the finding returned.
+    await enqueue(dedupKey(alert), { event_action: 'resolve' });
   },
 });

@@ -1,3 +1,9 @@
-/** Truncates a text to at most `max` UTF-16 units, without splitting a surrogate pair. */
-export const shorten = (text: string, max: number): string =>
-  text.length <= max ? text : `${text.slice(0, max - 3).replace(/[\ud800-\udbff]$/, '')}...`;
+const ELLIPSIS = '...';
+const TRAILING_HIGH_SURROGATE = /[\ud800-\udbff]$/;
+
+/** Truncates a text to at most `max` UTF-16 units, including an ellipsis, without splitting a surrogate pair. */
+export function shorten(text: string, max: number): string {
+  if (text.length <= max) return text;
+  const start = text.slice(0, max - ELLIPSIS.length).replace(TRAILING_HIGH_SURROGATE, '');
+  return `${start}${ELLIPSIS}`;
+}
