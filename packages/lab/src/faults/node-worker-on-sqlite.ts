@@ -19,7 +19,7 @@ export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
   requiresLabEngine: 'native',
   targetKind: 'node',
   randomParameters: { every: { min: 2, max: 8 } },
-  async injectAfterNodesStart({ lab, target, parameter }) {
+  async injectAndReturnState({ lab, target, parameter }) {
     const node = lab.node(target);
     const worker = await node.startWorker?.((config) => {
       const database = { ...config.aisbf.database, type: 'sqlite', sqlite_path: `${node.home}-worker/.aisbf/aisbf.db` } as const;
@@ -27,6 +27,7 @@ export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
     });
     if (worker === undefined) throw new Error('Failed to start a second worker: this engine has none. Please use the native engine.');
     for (const link of [node.wires.client, node.wires.balancer]) link.divert(directEndpoint(worker), Math.round(parameter('every')));
+    return worker;
   },
   async revert({ lab, target }, worker) {
     const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
