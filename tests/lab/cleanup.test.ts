@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { balancerRejectsEveryone } from '../../packages/lab/src/faults/balancer-rejects-everyone.js';
-import { listens } from '../../packages/lab/src/faults/observe/tcp.js';
+import { acceptsConnections } from '../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 
@@ -38,7 +38,7 @@ describe('a stopped lab', () => {
     await lab.stop();
     expect(processesOf(folder)).toEqual([]);
     expect(existsSync(folder)).toBe(false);
-    expect(await Promise.all(ports.map(listens))).not.toContain(true);
+    expect(await Promise.all(ports.map(acceptsConnections))).not.toContain(true);
     await lab.stop();
   });
 });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { labContainers } from '../../../packages/lab/src/docker/faults/lab-containers.js';
-import { listens } from '../../../packages/lab/src/faults/observe/tcp.js';
+import { acceptsConnections } from '../../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { describeDocker } from './support/when-docker.js';
@@ -24,11 +24,11 @@ describeDocker('a node that exits immediately after it starts', () => {
       await node.restart();
       expect(node.running()).toBe(false);
       expect(node.log()).toContain('--no-such-option');
-      expect(await listens(node.own)).toBe(false);
+      expect(await acceptsConnections(node.own)).toBe(false);
     }
     delete extras.ends;
     delete extras.env;
     await node.restart();
-    expect(await listens(node.own)).toBe(true);
+    expect(await acceptsConnections(node.own)).toBe(true);
   });
 });

@@ -21,21 +21,21 @@ export type Path = readonly (string | number)[];
  * whole document for each of them.
  */
 export class YamlTree {
-  private readonly targets = new Map<Alias, Node | undefined>();
-  private readonly sizes = new Map<Node, number>();
+  private readonly targetByAlias = new Map<Alias, Node | undefined>();
+  private readonly sizeByCollection = new Map<Node, number>();
 
   constructor(private readonly document: Document.Parsed) {
     const anchors = new Map<string, Node>();
     visit(document, {
       Node: (_key, node) => {
-        if (isAlias(node)) this.targets.set(node, anchors.get(node.source));
+        if (isAlias(node)) this.targetByAlias.set(node, anchors.get(node.source));
         else if (node.anchor !== undefined) anchors.set(node.anchor, node);
       },
     });
   }
 
   get aliasesWithoutAnchor(): readonly Alias[] {
-    return [...this.targets].filter(([, target]) => target === undefined).map(([alias]) => alias);
+    return [...this.targetByAlias].filter(([, target]) => target === undefined).map(([alias]) => alias);
   }
 
   /** Counts the values of a node with all aliases expanded. The count is infinite for a node that contains itself. */
@@ -43,12 +43,12 @@ export class YamlTree {
     const node = this.resolve(nodeOrAlias);
     if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);
     if (!isCollection(node)) return 1;
-    const known = this.sizes.get(node);
+    const known = this.sizeByCollection.get(node);
     if (known !== undefined) return known;
     // If the node contains itself, the recursion finds this value and stops.
-    this.sizes.set(node, Infinity);
+    this.sizeByCollection.set(node, Infinity);
     const size = node.items.reduce<number>((sum, item) => sum + this.expandedSize(item), 1);
-    this.sizes.set(node, size);
+    this.sizeByCollection.set(node, size);
     return size;
   }
 
@@ -68,7 +68,7 @@ export class YamlTree {
   }
 
   private resolve(node: unknown): unknown {
-    return isAlias(node) ? this.targets.get(node) : node;
+    return isAlias(node) ? this.targetByAlias.get(node) : node;
   }
 
   /** Finds the entry with this key in a map, or else in the maps that the merge key `<<` includes. */

@@ -16,7 +16,7 @@ import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
 import { migrateObservation } from './migrate-observation.js';
 import { messageOf, RecordError } from './record-error.js';
-import { checkHeapToJudge, RecordTooLarge } from './record-limits.js';
+import { assertEnoughHeapToEvaluate, RecordTooLarge } from './record-limits.js';
 import { checkFileSize, linesOf } from './record-lines.js';
 import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
@@ -59,7 +59,7 @@ async function readRuns(path: string): Promise<readonly CollectedRun[]> {
   try {
     await checkFileSize(path);
     for await (const json of jsonValues(linesOf(path))) addJsonValue(runs, json, path);
-    checkHeapToJudge(runs);
+    assertEnoughHeapToEvaluate(runs);
     return runs;
   } catch (cause) {
     if (cause instanceof RecordTooLarge) throw new RecordError(`Failed to read the run record ${path}: ${cause.message}`, { cause });

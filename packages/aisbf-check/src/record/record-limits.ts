@@ -40,7 +40,7 @@ export function checkValueLength(length: number): void {
 }
 
 /** Checks that enough heap is left to evaluate the runs that were just read. */
-export function checkHeapToJudge(runs: readonly { readonly observations: readonly unknown[] }[]): void {
+export function assertEnoughHeapToEvaluate(runs: readonly { readonly observations: readonly unknown[] }[]): void {
   checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * EVALUATION_BYTES_PER_OBSERVATION);
 }
 

@@ -58,13 +58,13 @@ function refusingStoreOf({ question: request, outcome }: Observation): string | 
   return request.kind === 'sql' ? 'MySQL' : undefined;
 }
 
-export interface MovingLine {
+export interface StatusLine {
   show(text: string): void;
   clear(): void;
 }
 
 /** Creates a status line that is overwritten in place. It writes nothing unless `out` is a terminal. */
-export function movingLine(out: ProgressStream): MovingLine {
+export function createStatusLine(out: ProgressStream): StatusLine {
   const write = (text: string): void => {
     if (out.isTTY !== true) return;
     const maxLength = (out.columns || DEFAULT_COLUMNS) - 1;
@@ -77,7 +77,7 @@ export function movingLine(out: ProgressStream): MovingLine {
 export function createProgress(out: ProgressStream): Progress {
   let sent = 0;
   let completions = 0;
-  const { show, clear } = movingLine(out);
+  const { show, clear } = createStatusLine(out);
   const announcedFindings: Finding[] = [];
   let temporaryLines = 0;
   const note = (text: string): void => {

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import type { Formatter } from 'picocolors/types.js';
 import type { ResultStatus } from '../model/test-result.js';
-import { forOthersText } from './terminal-text.js';
+import { withTrustedColours } from './terminal-text.js';
 
 /** The colour functions of a report. If colour is off, they add no escape sequences. */
 export type Style = ReturnType<typeof pc.createColors>;
@@ -15,12 +15,12 @@ export function styleOf(color: boolean): Style {
   const { bold, dim, cyan, green, red, yellow } = colors;
   return {
     ...colors,
-    bold: forOthersText(bold),
-    dim: forOthersText(dim),
-    cyan: forOthersText(cyan),
-    green: forOthersText(green),
-    red: forOthersText(red),
-    yellow: forOthersText(yellow),
+    bold: withTrustedColours(bold),
+    dim: withTrustedColours(dim),
+    cyan: withTrustedColours(cyan),
+    green: withTrustedColours(green),
+    red: withTrustedColours(red),
+    yellow: withTrustedColours(yellow),
   };
 }
 

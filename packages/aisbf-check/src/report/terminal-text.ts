@@ -24,7 +24,7 @@ const addMarkers = (text: string): string => text.replaceAll(new RegExp(`${ESCAP
 const removeMarkers = (text: string): string => text.replaceAll(`${ESCAPE}[${TRUST_MARKER}`, `${ESCAPE}[`);
 
 /** Wraps a colour function so that it strips untrusted escape sequences from its input, and marks the remaining colour codes as trusted. */
-export const forOthersText =
+export const withTrustedColours =
   (format: (text: string) => string) =>
   (text: string | number | null | undefined): string => {
     const safe = removeMarkers(stripUntrustedControls(String(text)));

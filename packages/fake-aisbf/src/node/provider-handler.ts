@@ -2,8 +2,8 @@ import type { ChatRequest, ChatResponse } from './chat/chat-types.js';
 import { type ProviderConfig, parseUserProvider } from './config.js';
 import { type FakeNode, trackingOf } from './node.js';
 import { ProviderState } from './provider-state.js';
+import type { ProviderCallContext } from './providers/call-context.js';
 import { ollamaChat, ollamaStream } from './providers/ollama.js';
-import type { ProviderParts } from './providers/parts.js';
 import { sdkChat, sdkStream } from './providers/sdk.js';
 
 /** Calls one provider on behalf of one request. */
@@ -56,7 +56,7 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
   // Imitates a known bug (quirk) of some releases, with its Python error message.
   if (config.type === 'openai' && node.quirks.has('openai-type-fails')) throw new Error("name 'logging' is not defined");
   if (config.api_key_required && !config.api_key) throw new Error(`Provider '${id}' credentials not valid or not configured`);
-  const parts: ProviderParts = { node, id, config, state };
+  const parts: ProviderCallContext = { node, id, config, state };
   return {
     id,
     config,

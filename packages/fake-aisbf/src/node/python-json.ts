@@ -31,9 +31,9 @@ class Scanner {
 
   value(offset: number): number {
     const char = this.text.charAt(offset);
-    if (char === '"') return this.string(offset);
-    if (char === '{') return this.object(offset);
-    if (char === '[') return this.list(offset);
+    if (char === '"') return this.skipString(offset);
+    if (char === '{') return this.skipObject(offset);
+    if (char === '[') return this.skipArray(offset);
     for (const word of ['null', 'true', 'false', 'NaN', 'Infinity', '-Infinity'])
       if (this.text.startsWith(word, offset)) return offset + word.length;
     NUMBER_PATTERN.lastIndex = offset;
@@ -42,7 +42,7 @@ class Scanner {
     throw new ScanError('Expecting value', offset);
   }
 
-  private string(begin: number): number {
+  private skipString(begin: number): number {
     for (let offset = begin + 1; offset < this.text.length; offset += 1) {
       const char = this.text.charAt(offset);
       if (char === '"') return offset + 1;
@@ -52,12 +52,12 @@ class Scanner {
     throw new ScanError('Unterminated string starting at', begin);
   }
 
-  private object(begin: number): number {
+  private skipObject(begin: number): number {
     let offset = this.skipWhitespace(begin + 1);
     if (this.text.charAt(offset) === '}') return offset + 1;
     for (;;) {
       if (this.text.charAt(offset) !== '"') throw new ScanError('Expecting property name enclosed in double quotes', offset);
-      offset = this.skipWhitespace(this.string(offset));
+      offset = this.skipWhitespace(this.skipString(offset));
       if (this.text.charAt(offset) !== ':') throw new ScanError("Expecting ':' delimiter", offset);
       const valueStart = this.skipWhitespace(offset + 1);
       offset = this.skipWhitespace(this.value(valueStart));
@@ -67,7 +67,7 @@ class Scanner {
     }
   }
 
-  private list(begin: number): number {
+  private skipArray(begin: number): number {
     let offset = this.skipWhitespace(begin + 1);
     if (this.text.charAt(offset) === ']') return offset + 1;
     for (;;) {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { createEdits } from '../edits.js';
-import { listens } from '../faults/observe/tcp.js';
+import { acceptsConnections } from '../faults/observe/tcp.js';
 import type { LabBalancer } from '../lab-parts.js';
 import type { BalancerUpstream } from '../net/balancer.js';
 import type { Endpoint } from '../net/endpoint.js';
@@ -36,7 +36,7 @@ const SIGNAL_INTERVAL_MS = 2000;
 const portOf = (generation: number): number => 10_000 + generation;
 const FIRST_GENERATION = 1;
 
-const isLoaded = (host: string, generation: number): Promise<boolean> => listens({ host, port: portOf(generation) });
+const isLoaded = (host: string, generation: number): Promise<boolean> => acceptsConnections({ host, port: portOf(generation) });
 
 /**
  * Starts nginx or HAProxy in a container, behind a TCP proxy with a stable port. The proxy holds requests during a reload, so a change

@@ -1,7 +1,7 @@
 import { holdPort, type PortHold } from 'fake-aisbf/net';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 import { sampleBalancerStatuses } from './observe/through-balancer.js';
 
 /** The key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
@@ -30,7 +30,7 @@ export const balancerKeepsDeadNode = defineBuiltInFault<PortHold>({
   },
   async proveActive({ lab }, closedPort) {
     if (closedPort === undefined) return { isActive: false, observed: 'no such upstream was added' };
-    const isOpen = await listens({ host: '127.0.0.1', port: closedPort.port });
+    const isOpen = await acceptsConnections({ host: '127.0.0.1', port: closedPort.port });
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {

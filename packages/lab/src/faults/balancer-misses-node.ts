@@ -2,7 +2,7 @@ import { nodeOf } from '../spec/spec.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
 import { directEndpoint } from './lab-access.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 import { sampleBalancerStatuses } from './observe/through-balancer.js';
 import { allNodesIfAtLeast } from './select-nodes.js';
 
@@ -33,7 +33,7 @@ export const balancerMissesNode = defineBuiltInFault({
     const statuses = await sampleBalancerStatuses(lab);
     await node.wires.balancer.revert();
     const failed = statuses.filter((status) => status >= 500).length;
-    const isListening = await listens(directEndpoint(node));
+    const isListening = await acceptsConnections(directEndpoint(node));
     return {
       isActive: isListening && failed === 0,
       observed: `${target} ${isListening ? 'listens' : 'does not listen'}; with its link cut ${failed} of ${statuses.length} requests through the balancer fail`,

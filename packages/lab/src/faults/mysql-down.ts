@@ -1,6 +1,6 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 /** Fault: the shared MySQL stops while the nodes run. The proof shows that its port is closed and that every node is still running. */
 export const mysqlDown = defineBuiltInFault({
@@ -11,7 +11,7 @@ export const mysqlDown = defineBuiltInFault({
   injectAfterNodesStart: ({ lab }) => lab.mysql.stop(),
   revert: ({ lab }) => lab.mysql.start(),
   async proveActive({ lab }) {
-    const isOpen = await listens(lab.mysql.endpoint);
+    const isOpen = await acceptsConnections(lab.mysql.endpoint);
     const runningNodes = lab.nodes.filter((node) => node.running()).length;
     return {
       isActive: !isOpen && runningNodes === lab.nodes.length,

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { sendsAnyData } from './observe/sends-any-data.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -18,7 +18,7 @@ export const mysqlHangs = defineBuiltInFault({
   injectAfterNodesStart: async ({ lab }) => lab.mysql.freeze(),
   revert: async ({ lab }) => lab.mysql.thaw(),
   async proveActive({ lab }) {
-    const isOpen = await listens(lab.mysql.endpoint);
+    const isOpen = await acceptsConnections(lab.mysql.endpoint);
     const sendsGreeting = await sendsAnyData(lab.mysql.endpoint, TIMEOUT_MS);
     return {
       isActive: isOpen && !sendsGreeting,

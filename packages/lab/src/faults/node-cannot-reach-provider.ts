@@ -6,7 +6,7 @@ import { splitNodeProviderTarget } from './define-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { providerEndpoint } from './lab-access.js';
 import { differsFromSomeNode } from './observe/differs-from-some-node.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 
 /** Returns a node's link to a provider: the TCP proxy that carries the node's outbound connections to that provider. */
@@ -37,9 +37,9 @@ export const nodeCannotReachProvider = defineBuiltInFault({
   async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
     const linkPorts = lab.nodes.map((labNode) => linkToProvider(lab, labNode, provider).port);
-    const isLinkOpen = await Promise.all(linkPorts.map((port) => listens({ host: '127.0.0.1', port })));
+    const isLinkOpen = await Promise.all(linkPorts.map((port) => acceptsConnections({ host: '127.0.0.1', port })));
     const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map((labNode) => labNode.spec.id);
-    const isProviderUp = await listens(providerEndpoint(lab, provider));
+    const isProviderUp = await acceptsConnections(providerEndpoint(lab, provider));
     return {
       isActive: isProviderUp && differsFromSomeNode(node, cutOffNodes, lab),
       observed: `${provider} is ${isProviderUp ? 'up' : 'down'}; the link to it is closed for ${cutOffNodes.length === 0 ? 'no node' : cutOffNodes.join(', ')}`,

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { directEndpoint } from './lab-access.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 /**
  * Fault: a node is down. The lab kills its process and closes the TCP proxies (`wires`) through which clients and the balancer reach it.
@@ -25,7 +25,9 @@ export const nodeDown = defineBuiltInFault({
   },
   async proveActive({ lab, target }) {
     const node = lab.node(target);
-    const isPortOpen = await Promise.all([directEndpoint(node), { host: '127.0.0.1', port: node.wires.client.port }].map(listens));
+    const isPortOpen = await Promise.all(
+      [directEndpoint(node), { host: '127.0.0.1', port: node.wires.client.port }].map(acceptsConnections),
+    );
     const isAnyPortOpen = isPortOpen.includes(true);
     return {
       isActive: !node.running() && !isAnyPortOpen,

@@ -2,7 +2,7 @@ import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { directEndpoint } from './lab-access.js';
 import { replyWithin } from './observe/reply.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
 /** After it is thawed, a node first works through the requests that queued up. The revert waits this long for it. */
@@ -30,7 +30,7 @@ export const nodeHangs = defineBuiltInFault({
   },
   async proveActive({ lab, target }) {
     const endpoint = directEndpoint(lab.node(target));
-    const isOpen = await listens(endpoint);
+    const isOpen = await acceptsConnections(endpoint);
     const reply = await replyWithin(rootUrl(endpoint), TIMEOUT_MS);
     return {
       isActive: isOpen && reply === undefined,

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { LabNode } from '../lab-parts.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 const POLL_INTERVAL_MS = 100;
 
@@ -55,11 +55,11 @@ export const nodeRestarts = defineBuiltInFault<RestartLoop>({
     const portHistory: boolean[] = [];
     const hasSeenFullCycle = (): boolean => portHistory.length >= 3;
     while (Date.now() < deadline && !hasSeenFullCycle()) {
-      const isOpen = await listens({ host: '127.0.0.1', port: wires.client.port });
+      const isOpen = await acceptsConnections({ host: '127.0.0.1', port: wires.client.port });
       if (portHistory.at(-1) !== isOpen) portHistory.push(isOpen);
       await pause(POLL_INTERVAL_MS);
     }
-    const isRunning = await listens(nodeEndpoint);
+    const isRunning = await acceptsConnections(nodeEndpoint);
     return {
       isActive: isRunning && portHistory.length > 1,
       observed: `the clients' port is ${portHistory.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,

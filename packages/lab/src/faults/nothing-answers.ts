@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 /**
  * Fault: no node is reachable from the checker's machine, although all run and the balancer reaches them. The lab closes the TCP proxies
@@ -19,7 +19,7 @@ export const nothingAnswers = defineBuiltInFault({
     await Promise.all(lab.nodes.map((node) => node.wires.client.revert()));
   },
   async proveActive({ lab }) {
-    const isLinkOpen = await Promise.all(lab.nodes.map(({ wires }) => listens({ host: '127.0.0.1', port: wires.client.port })));
+    const isLinkOpen = await Promise.all(lab.nodes.map(({ wires }) => acceptsConnections({ host: '127.0.0.1', port: wires.client.port })));
     const balancerStatus = (await send(`${lab.balancer.url}/`)).status;
     const openLinks = isLinkOpen.filter(Boolean).length;
     return {

@@ -1,6 +1,6 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 /**
  * Fault: the shared Redis stops while the nodes run, and loses its data. The proof shows that its port is closed and that every node is
@@ -15,7 +15,7 @@ export const redisDown = defineBuiltInFault({
   injectAfterNodesStart: ({ lab }) => lab.redis.stop(),
   revert: ({ lab }) => lab.redis.start(),
   async proveActive({ lab }) {
-    const isOpen = await listens(lab.redis.endpoint);
+    const isOpen = await acceptsConnections(lab.redis.endpoint);
     const runningNodes = lab.nodes.filter((node) => node.running()).length;
     return {
       isActive: !isOpen && runningNodes === lab.nodes.length,

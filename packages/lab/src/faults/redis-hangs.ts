@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { sendsAnyData } from './observe/sends-any-data.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -18,7 +18,7 @@ export const redisHangs = defineBuiltInFault({
   injectAfterNodesStart: async ({ lab }) => lab.redis.freeze(),
   revert: async ({ lab }) => lab.redis.thaw(),
   async proveActive({ lab }) {
-    const isOpen = await listens(lab.redis.endpoint);
+    const isOpen = await acceptsConnections(lab.redis.endpoint);
     const responds = await sendsAnyData(lab.redis.endpoint, TIMEOUT_MS, 'PING\r\n');
     return {
       isActive: isOpen && !responds,

@@ -5,7 +5,7 @@ import type { Fault } from './define-fault.js';
 import { type Suspect, suspect } from './expect.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
-import { listens } from './observe/tcp.js';
+import { acceptsConnections } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 import { allNodes } from './select-nodes.js';
 
@@ -47,7 +47,7 @@ export function defineRefusingProviderFault({
       await clearProviderCooldown(lab, target);
     },
     async proveActive({ lab, target }) {
-      const isOpen = await listens(providerEndpoint(lab, target));
+      const isOpen = await acceptsConnections(providerEndpoint(lab, target));
       const nodesWithFallback = await countNodesWithFallback(lab, target);
       return {
         isActive: !isOpen && nodesWithFallback === expectedNodesWithFallback(lab.nodes.length),

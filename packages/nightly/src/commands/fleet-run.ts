@@ -11,7 +11,7 @@ import { fromRecords } from '../fleet/from-records.js';
 import { type Fleet, loadFleet } from '../fleet/load-fleet.js';
 import { type FleetRun, notifyOfCauses } from '../fleet/notify-of-causes.js';
 import { runFleet } from '../fleet/run-fleet.js';
-import { learnAddresses } from '../history/learn-addresses.js';
+import { backfillAddresses } from '../history/backfill-addresses.js';
 import { HistoryStore } from '../history/store.js';
 import { downloadLatest } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
@@ -35,7 +35,7 @@ async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bu
     return clusterRun === undefined || record === null ? [] : [{ file: basename(record), summary: clusterRun.summary }];
   });
   // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
-  await learnAddresses(store, folder);
+  await backfillAddresses(store, folder);
   store.add(runs);
   await notifyOfCauses(run, failOn, store, io);
   if (upload !== undefined && bucket !== undefined)

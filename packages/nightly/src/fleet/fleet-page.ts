@@ -2,7 +2,15 @@ import { escapeControls, PAGE_STYLE } from 'aisbf-check/runs';
 import { html, raw } from 'hono/html';
 import { isWaived } from './causes.js';
 import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-schema.js';
-import { clusterWords, correlationWords, fleetHeadline, labelsOf, RESULT_WORDS, reasonWords, shownLabels } from './fleet-text.js';
+import {
+  fleetHeadline,
+  formatAffectedClusters,
+  formatCorrelation,
+  formatReason,
+  RESULT_WORDS,
+  shownLabels,
+  splitLabels,
+} from './fleet-text.js';
 
 type Markup = ReturnType<typeof html>;
 
@@ -20,8 +28,8 @@ function causeSection(cause: FleetCause, index: number): Markup {
   const kind = isWaived(cause) ? 'waived' : cause.severity;
   const field = (name: string, value: string | Markup): Markup => html`<dt>${name}</dt><dd>${value}</dd>`;
   const rows = [
-    field('clusters', clusterWords(cause, cause.clusters.length)),
-    ...cause.correlations.map((correlation) => field('correlates', `with ${correlationWords(correlation)}`)),
+    field('clusters', formatAffectedClusters(cause, cause.clusters.length)),
+    ...cause.correlations.map((correlation) => field('correlates', `with ${formatCorrelation(correlation)}`)),
     field('first check', cause.firstCheck),
     field('next', html`<pre>${cause.next}</pre>`),
     field('explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`),
@@ -31,12 +39,12 @@ function causeSection(cause: FleetCause, index: number): Markup {
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {
   // Each label whose value differs between the clusters gets a column.
-  const { columns } = labelsOf(clusters);
+  const { columns } = splitLabels(clusters);
   const rows = clusters.map((row) => {
     const { cluster, verdict, causes, reason, record } = row;
     const links = causes.map((index) => html`<a href="#cause-${index + 1}">#${index + 1}</a> `);
     const cells = columns.map((label) => html`<td>${shownLabels(row)[label] ?? ''}</td>`);
-    return html`<tr><th scope="row">${cluster}</th><td class="${VERDICT_CLASSES[verdict]}">${RESULT_WORDS[verdict]}</td>${cells}<td>${links}${reasonWords(reason)}</td><td><code>${record ?? ''}</code></td></tr>`;
+    return html`<tr><th scope="row">${cluster}</th><td class="${VERDICT_CLASSES[verdict]}">${RESULT_WORDS[verdict]}</td>${cells}<td>${links}${formatReason(reason)}</td><td><code>${record ?? ''}</code></td></tr>`;
   });
   const head = ['cluster', 'result', ...columns, 'causes', 'record'].map((name) => html`<th scope="col">${name}</th>`);
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Clusters"><table class="grid"><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;

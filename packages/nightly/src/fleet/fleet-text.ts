@@ -19,7 +19,7 @@ const FIELD_NAME_WIDTH = 13;
 const MAX_CLUSTERS = 12;
 
 /** Reduces a reason to one line. A multi-line reason starts with a count of problems, so its second line is used. */
-export const reasonWords = (reason: string | null): string => (reason?.split('\n')[1] ?? reason ?? '').trim();
+export const formatReason = (reason: string | null): string => (reason?.split('\n')[1] ?? reason ?? '').trim();
 
 const causeNumber = (index: number): string => `#${index + 1}`;
 
@@ -32,7 +32,7 @@ export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
   at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
 /** Splits the labels into those whose values differ between clusters, which become columns, and those with a single value. */
-export function labelsOf(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
+export function splitLabels(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
   const shown = clusters.map(shownLabels);
   const names = [...new Set(shown.flatMap((labels) => Object.keys(labels)))];
   const valuesOf = (name: string): ReadonlySet<string> => new Set(shown.flatMap((labels) => labels[name] ?? []));
@@ -42,12 +42,12 @@ export function labelsOf(clusters: readonly ClusterRow[]): { readonly columns: r
 }
 
 function tableOf({ clusters }: FleetDocument): string {
-  const { columns, common } = labelsOf(clusters);
+  const { columns, common } = splitLabels(clusters);
   const rows = clusters.map((row) => [
     row.cluster,
     RESULT_WORDS[row.verdict],
     ...columns.map((label) => shownLabels(row)[label] ?? ''),
-    [...row.causes.map(causeNumber), reasonWords(row.reason)].join(' ').trim(),
+    [...row.causes.map(causeNumber), formatReason(row.reason)].join(' ').trim(),
   ]);
   const table = plainTable(['result', ...columns, 'causes'], rows);
   return common.length === 0 ? table : `${table}\n\n  all: ${common.join(', ')}`;
@@ -56,13 +56,13 @@ function tableOf({ clusters }: FleetDocument): string {
 const joinWithAnd = (labels: readonly string[]): string => labels.join(' and ');
 
 /** Formats a correlation, such as `region eu: 12 of 12 clusters; 0 of 38 others`. */
-export function correlationWords({ labels, alternatives, inside, outside }: Correlation): string {
+export function formatCorrelation({ labels, alternatives, inside, outside }: Correlation): string {
   const others = alternatives.map((one) => ` (or ${joinWithAnd(one)}: the same clusters)`).join('');
   return `${joinWithAnd(labels)}${others}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
 }
 
 /** Lists the clusters that have a cause, such as `12 of 50: eu-1 (n3), eu-2 (west)`. */
-export function clusterWords({ clusters, evaluated }: FleetCause, maxNames = MAX_CLUSTERS): string {
+export function formatAffectedClusters({ clusters, evaluated }: FleetCause, maxNames = MAX_CLUSTERS): string {
   // If the affected nodes have the same names everywhere, the title already names them.
   const nodesDiffer = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
   const names = clusters.map(({ cluster, nodes, isWaived: waived }) => {
@@ -87,8 +87,8 @@ function causeText(cause: FleetCause, index: number, style: Style, width: number
   const clusterSuffix = cause.clusters.length === 1 ? '' : ` (${cause.clusters[0]?.cluster})`;
   return [
     `${causeNumber(index)}  ${paint(style.bold(severity.toUpperCase()))}  ${style.bold(cause.title)}`,
-    field('clusters', clusterWords(cause)),
-    ...cause.correlations.map((one) => field('correlates', `with ${correlationWords(one)}`)),
+    field('clusters', formatAffectedClusters(cause)),
+    ...cause.correlations.map((one) => field('correlates', `with ${formatCorrelation(one)}`)),
     field('first check', `${cause.firstCheck}${clusterSuffix}`),
     // The command is not wrapped, so that it can be copied.
     `  ${style.dim('next'.padEnd(FIELD_NAME_WIDTH))}${style.cyan(cause.next)}`,

@@ -3,7 +3,7 @@ import { messageOf } from 'aisbf-check/commands';
 import { clusterStateOf, readNamedRecord } from 'aisbf-check/runs';
 import { sortBy } from 'es-toolkit';
 import { addChanges } from './add-changes.js';
-import { learnAddresses } from './learn-addresses.js';
+import { backfillAddresses } from './backfill-addresses.js';
 import { newRecordsIn } from './new-records.js';
 import { summaryOf } from './run-summary.js';
 import type { HistoryStore } from './store.js';
@@ -39,7 +39,7 @@ export async function addRecords(
     }
   }
   // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
-  await learnAddresses(store, folder);
+  await backfillAddresses(store, folder);
   const inOrder = sortBy(runs, [({ summary }) => summary.at]);
   store.add(inOrder);
   addChanges(store, inOrder);

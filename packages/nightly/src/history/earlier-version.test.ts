@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { backfillAddresses } from './backfill-addresses.js';
 import { historyOf } from './history.js';
 import { historyText } from './history-text.js';
-import { learnAddresses } from './learn-addresses.js';
 import type { RunSummary } from './run-summary.js';
 import { HistoryStore } from './store.js';
 
@@ -45,7 +45,7 @@ it('a history of an earlier version has the same series and findings', () => {
 it('an earlier history continues with the cluster of its records, not with a lab of the same name', async () => {
   await writeFile(join(folder, LAST_RECORD), await startAt('10.0.0.11'));
   using store = open();
-  await learnAddresses(store, folder);
+  await backfillAddresses(store, folder);
   store.add([
     { file: 'lab.ndjson', summary: nightAt('127.0.0.1:40123') },
     { file: 'night.ndjson', summary: nightAt('10.0.0.11:17761') },

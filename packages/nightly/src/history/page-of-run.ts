@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
+import { backfillAddresses } from './backfill-addresses.js';
 import { isLocal } from './is-local.js';
-import { learnAddresses } from './learn-addresses.js';
 import type { RunSubject } from './series.js';
 import { HistoryStore } from './store.js';
 
@@ -18,7 +18,7 @@ const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}
  */
 export async function pageOfRun(subject: RunSubject, historyFile: string): Promise<string> {
   using store = new HistoryStore(historyFile);
-  await learnAddresses(store, dirname(historyFile));
+  await backfillAddresses(store, dirname(historyFile));
   const { id, scope: filter } = store.seriesOf(subject);
   const mainClusterId = store.firstCluster();
   const mainReportIsTaken = mainClusterId !== undefined && mainClusterId !== id;

@@ -53,7 +53,7 @@ export class CheckDriver {
   }
 
   /** Like `advance`, but for use while probes are in flight. Returns only newly requested probes, and does not resume generators that yielded an empty list. */
-  advanceMeanwhile(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
+  advanceWhileInFlight(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
     this.#resumeReady(responses, onError);
     return this.#newlyAwaited.size === 0 ? [] : this.#pendingIn(this.#newlyAwaited, responses);
   }

@@ -23,7 +23,7 @@ class ResponsesSoFar implements Responses {
     this.#byKey.set(observation.question.key, observation);
   }
 
-  addLacking(request: ProbeRequest): void {
+  addPlaceholder(request: ProbeRequest): void {
     this.#placeholders.set(request.key, notSent(request));
   }
 
@@ -99,7 +99,7 @@ export function replayRounds<T>(generators: readonly Judging<T>[], observations:
       }
       nextRound += 1;
     } else {
-      for (const request of pending) known.addLacking(request);
+      for (const request of pending) known.addPlaceholder(request);
     }
   }
   return results;

@@ -11,7 +11,7 @@ import { fail } from '../core/results.js';
 import { countOf } from '../scenarios/canary-row.js';
 import { chatResult } from '../scenarios/chat-result.js';
 import { mayRepeat } from '../scenarios/repeated-reads.js';
-import { risenBy, rowsBefore, usageProbe } from '../scenarios/usage-probe.js';
+import { rowsBefore, usageProbe, usageRowsAdded } from '../scenarios/usage-probe.js';
 import { completionRoute, countedRoute, usageCount } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 
@@ -50,7 +50,7 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
       if (probe === undefined) return [];
       // The `bracket` counts the rows, sends the chat, and counts again.
       const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
-      const newRows = risenBy(outcome);
+      const newRows = usageRowsAdded(outcome);
       if (newRows === undefined) return [];
       const chatOutcome = yield* chatResult(ctx, probe.chat);
       if (chatOutcome.status !== 'pass') return [];

@@ -15,7 +15,7 @@ import { probedNodes } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { countOf } from '../scenarios/canary-row.js';
-import { risenBy } from '../scenarios/usage-probe.js';
+import { usageRowsAdded } from '../scenarios/usage-probe.js';
 import { type CountedChat, countedRoute, isUsageCount, usageCount } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLostUsage } from './lost-usage.js';
@@ -65,7 +65,7 @@ const hasUncountedChat = (responses: Responses): boolean =>
       request.kind === 'bracket' &&
       request.stimuli.length > 0 &&
       request.before.some((read) => read.kind === 'sql' && isUsageCount(read)) &&
-      risenBy(outcome) === 0,
+      usageRowsAdded(outcome) === 0,
   );
 
 /**

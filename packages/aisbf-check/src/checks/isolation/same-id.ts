@@ -6,7 +6,7 @@ import type { CheckContext } from '../core/check.js';
 import { sqlRequest } from '../probes/sql.js';
 
 // Rotations and autoselects are named groups of models. Users can define their own, with the same id as a global one. Nodes cache responses
-// by that id alone (see section docs/internals/aisbf 5.3), so such a user may get the responses of other clients.
+// by that id alone (see docs/internals/aisbf 5.3), so such a user may get the responses of other clients.
 
 /** A route that uses a global rotation or autoselect, which the nodes' configuration files define. */
 export interface GlobalRoute {

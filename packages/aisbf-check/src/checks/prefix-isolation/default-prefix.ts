@@ -9,7 +9,7 @@ import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 // Each environment has 2 key prefixes: a cache prefix for provider state, and a response prefix for cached responses. "Neighbours" are the
 // other environments that the cluster file declares.
 
-/** This text follows the prefix in the key of a cached response (see section docs/internals/aisbf 5.3). */
+/** This text follows the prefix in the key of a cached response (see docs/internals/aisbf 5.3). */
 const RESPONSE_KEY_START = 'endpoint:';
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 

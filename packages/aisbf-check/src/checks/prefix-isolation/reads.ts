@@ -4,7 +4,7 @@ import { attempt, type Judging } from '../core/judging.js';
 import { redisRequest } from '../probes/redis.js';
 import { queryRedis } from '../scenarios/redis.js';
 
-/** Below its cache prefix, a node keeps this key for each provider and reads it for every chat (see section docs/internals/aisbf 5.2). */
+/** Below its cache prefix, a node keeps this key for each provider and reads it for every chat (see docs/internals/aisbf 5.2). */
 export const PROVIDER_SWITCH_KEY = 'aisbf:provider_manual_disabled:global:';
 
 /**

@@ -23,7 +23,7 @@ interface Listing {
   readonly storage?: { readonly table: string; readonly column: string };
 }
 
-/** The listings of a user. Only ids are compared, as AISBF lists no other provider field correctly (see section docs/internals/aisbf 1.4). */
+/** The listings of a user. Only ids are compared, as AISBF lists no other provider field correctly (see docs/internals/aisbf 1.4). */
 const LISTINGS: readonly Listing[] = [
   { id: 'providers', project: userIdsIn('providers'), storage: { table: 'user_providers', column: 'provider_id' } },
   { id: 'rotations', project: userIdsIn('rotations'), storage: { table: 'user_rotations', column: 'rotation_id' } },
@@ -53,7 +53,7 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
-    // Reading a user's listings freezes that user's configuration on a node until it restarts (see sections docs/internals/aisbf 8, 12.H).
+    // Reading a user's listings freezes that user's configuration on a node until it restarts (see docs/internals/aisbf 8, 12.H).
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },

@@ -2,8 +2,8 @@ import type { ConvergenceResponse, Outcome } from '../../model/observation.js';
 import type { Change, ConvergenceRequest, Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Judging, observe, resultOf } from '../core/judging.js';
+import { meetsResponseCondition } from '../core/response-condition.js';
 import { fail, notEvaluated, pass, unknown } from '../core/results.js';
-import { shows } from '../core/sight.js';
 import { withoutResponse } from '../core/without-response.js';
 import { rowVanished } from './canary-row.js';
 import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
@@ -79,7 +79,7 @@ function* judgeMissedChange(
   const { http, reading: interpretation, observation } = yield* sendUnlessRateLimited(pollRequest);
   const { status } = http;
   const evidence = [pollRequest.key];
-  if (shows(pollRequest, observation.outcome, oldState)) {
+  if (meetsResponseCondition(pollRequest, observation.outcome, oldState)) {
     if (lastPollMs < withinMs)
       return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
     const explanation = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);

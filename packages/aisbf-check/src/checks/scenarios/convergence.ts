@@ -5,7 +5,7 @@ import { isProductionName } from './production.js';
 // Reads the settings for checks that make a test change, such as revoking a token, and wait until all nodes show it (converge).
 
 /**
- * Nodes do not cache database lookups (see section docs/internals/aisbf 2), so they show a change at once. The 5 seconds allow for
+ * Nodes do not cache database lookups (see docs/internals/aisbf 2), so they show a change at once. The 5 seconds allow for
  * replication between databases.
  */
 const DEFAULT_SETTINGS: Convergence = { withinSeconds: 5, inProduction: false };

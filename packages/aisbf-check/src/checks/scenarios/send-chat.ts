@@ -17,7 +17,7 @@ import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { type Members, membersOf } from './members.js';
-import { untilItsTurn } from './sentinel.js';
+import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
 // Sends chats without putting a failing provider into cooldown, which would affect real users. A chat's "targets" (also called `ways`) are
@@ -87,7 +87,7 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
   const buildRequest = requestBuilder(ctx, chat, undefined);
   const { model } = chat;
   const send = (node: string) => tryChatTargets(toNode(node), targetsOf(ctx, chat), buildRequest);
-  const previous = yield* untilItsTurn(ctx, { model, group: groupOf(chat), send }, to.kind === 'node' ? to.id : undefined);
+  const previous = yield* waitForSentinel(ctx, { model, group: groupOf(chat), send }, to.kind === 'node' ? to.id : undefined);
   return previous?.meaning?.code === 'completed' ? previous.target : undefined;
 }
 
@@ -118,7 +118,7 @@ export interface PreparedChat {
 /**
  * Prepares a chat through a node or a neighbour, so that it cannot put a failing provider into cooldown. A rotation, an autoselect or a
  * stream first needs direct control chats to its providers on the same node, or the runner does not send it. If the providers are unknown,
- * one node goes first ({@link untilItsTurn}). Ends the test case if the chat cannot or must not be sent.
+ * one node goes first ({@link waitForSentinel}). Ends the test case if the chat cannot or must not be sent.
  */
 export const prepareChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;

@@ -71,7 +71,7 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
  * @param node undefined for the balancer, which comes after all nodes
  * @returns the last chat that was sent to a sentinel, if any
  */
-export function* untilItsTurn(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
+export function* waitForSentinel(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
   // Scan now, so that `requireNoCooldown` later gets this stored response as the state before the first chat.
   yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
   let last: ChatAttempt | undefined;

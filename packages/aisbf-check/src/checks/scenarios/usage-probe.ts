@@ -42,7 +42,7 @@ export const rowsBefore = (outcome: Outcome): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? countOf(outcome.answer.before[0]) : undefined;
 
 /** Returns the number of rows that the chat added, or undefined if they could not be counted. */
-export function risenBy(outcome: Outcome): number | undefined {
+export function usageRowsAdded(outcome: Outcome): number | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const [before, after] = [rowsBefore(outcome), countOf(outcome.answer.after[0]?.outcome)];
   return before === undefined || after === undefined ? undefined : after - before;

@@ -4,7 +4,7 @@ import { type Judging, observe } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { chatResult } from '../scenarios/chat-result.js';
-import { risenBy, usageProbe } from '../scenarios/usage-probe.js';
+import { usageProbe, usageRowsAdded } from '../scenarios/usage-probe.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** Judges whether a chat through a node writes its usage row to the declared database. Returns undefined if no user's chat may be sent. */
@@ -25,7 +25,7 @@ export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestR
       chat: completion.code,
     });
   // `risen` is the number of rows that the chat added. `rung` records that this test, which spends a completion, decided.
-  const risen = risenBy(outcome);
+  const risen = usageRowsAdded(outcome);
   if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
   const data = { rung: 'spends' as const, risen };
   if (risen === 1) return pass(`a chat through ${node} left its usage row in the declared database`, evidence, data);

@@ -1,7 +1,7 @@
 import type { Node } from 'fake-aisbf/conformance';
 import { behaviours, knownReleases, type Likeness, likest, look, type Release, type Sight, steadied } from 'fake-aisbf/conformance';
 import { Redactor } from '../../record/redact.js';
-import { movingLine } from '../../report/progress.js';
+import { createStatusLine } from '../../report/progress.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { type Io, reportStyle } from '../process/io.js';
 import { findAccessProblem } from './access-problem.js';
@@ -57,7 +57,7 @@ function jsonDocument(
 
 /** Probes every behaviour once, then repeats those that differ from the best match, to see whether the difference is stable. */
 async function probeBehaviours(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
-  const progress = movingLine(io.stderr);
+  const progress = createStatusLine(io.stderr);
   let sent = 0;
   // `look` sends the requests of each behaviour in turn, and calls back after each behaviour.
   const firstPass = await look(node, behaviours, ({ title }) => {

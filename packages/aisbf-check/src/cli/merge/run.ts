@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { RecordError } from '../../record/record-error.js';
-import { checkHeapToJudge, RecordTooLarge } from '../../record/record-limits.js';
+import { assertEnoughHeapToEvaluate, RecordTooLarge } from '../../record/record-limits.js';
 import { runEvents } from '../../record/run-events.js';
 import { RecordWriter } from '../../record/writer.js';
 import { readNamedRecord } from '../inputs/named-record.js';
@@ -20,7 +20,7 @@ export interface MergeOptions extends JudgeOptions {
 function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
   try {
     // This throws `RecordTooLarge` if there is not enough memory to evaluate all records.
-    checkHeapToJudge(records);
+    assertEnoughHeapToEvaluate(records);
     return mergeRecords(records);
   } catch (error) {
     if (error instanceof RecordTooLarge) throw new UsageError(`Failed to make the merged record: ${error.message}`, { cause: error });

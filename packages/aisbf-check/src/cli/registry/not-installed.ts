@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { inFull } from '../../diagnose/describe/suspect-names.js';
+import { joinAllNames } from '../../diagnose/describe/suspect-names.js';
 import { EXIT } from '../process/exit-codes.js';
 
 /** This project does not own these names on the public registry, so no message may advise installing them by name. */
@@ -28,7 +28,7 @@ export class NotInstalled extends Error {
     const names = Object.keys(packages);
     const all = Object.entries({ ...packages, ...companions }).map(([name, version]) => `${name}@${version}`);
     const install = installCommand(all);
-    super(`Failed to run ${command}: ${inFull(names)} ${names.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`);
+    super(`Failed to run ${command}: ${joinAllNames(names)} ${names.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`);
     this.install = install;
   }
 }

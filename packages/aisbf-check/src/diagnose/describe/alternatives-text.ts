@@ -1,5 +1,5 @@
 import type { Suspect } from '../../model/finding.js';
-import { briefly } from './suspect-names.js';
+import { joinNamesShort } from './suspect-names.js';
 
 /**
  * One possible explanation of a finding: the components that it blames. A suspect has a kind (`factor`) and a name (`level`), as in
@@ -14,7 +14,7 @@ function summarizeNodeGroups(groups: readonly Alternative[]): string {
   const [first = []] = groups;
   const isInEveryGroup = (nodeId: string): boolean => groups.every((group) => group.some(({ level: id }) => id === nodeId));
   const shared = first.map(({ level: nodeId }) => nodeId).filter(isInEveryGroup);
-  return shared.length === 0 ? 'a group of nodes' : `a group of nodes that includes ${briefly(shared)}`;
+  return shared.length === 0 ? 'a group of nodes' : `a group of nodes that includes ${joinNamesShort(shared)}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Responded } from '../../contracts/exchange.js';
 import { count, map, numberIn } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { evenWaitMs } from '../facts/balancer-errors.js';
+import { constantWaitMs } from '../facts/balancer-errors.js';
 
 // Writes the lines of evidence for findings about the load balancer.
 
@@ -41,6 +41,6 @@ export function comparisonOf(reads: JudgedCase): readonly string[] {
 
 /** Returns a line if the balancer's errors all came after about the same delay, and otherwise an empty list. */
 export function evenWaitFacts(errors: readonly Responded[]): readonly string[] {
-  const waitMs = evenWaitMs(errors);
+  const waitMs = constantWaitMs(errors);
   return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];
 }

@@ -1,5 +1,5 @@
 import type { Evidence, FactorName, Suspect } from '../../model/finding.js';
-import { briefly } from './suspect-names.js';
+import { joinNamesShort } from './suspect-names.js';
 
 // Writes the sentence that says how many tests fail with a finding's suspects, and how many without them. A suspect is a component that
 // the finding blames. It has a kind (`factor`) and a name (`level`), as in `{ factor: 'node', level: 'aisbf-3' }`.
@@ -45,7 +45,7 @@ function contrastOf(kind: FactorName, suspects: readonly Suspect[]): Contrast | 
   if (kind === 'entry')
     return names.includes('balancer') ? { inside: VIA_BALANCER, outside: DIRECTLY } : { inside: DIRECTLY, outside: VIA_BALANCER };
   const phrase = PHRASES[kind];
-  return phrase === undefined ? undefined : { inside: `${phrase.prefix} ${briefly(names)}`, outside: phrase.others };
+  return phrase === undefined ? undefined : { inside: `${phrase.prefix} ${joinNamesShort(names)}`, outside: phrase.others };
 }
 
 function contrastsOf(suspects: readonly Suspect[]): readonly Contrast[] {
@@ -54,7 +54,7 @@ function contrastsOf(suspects: readonly Suspect[]): readonly Contrast[] {
 }
 
 /** Returns the phrase that locates the suspects, such as `on aisbf-3 as admin`. */
-export const whereOf = (suspects: readonly Suspect[]): string =>
+export const suspectsLocationPhrase = (suspects: readonly Suspect[]): string =>
   contrastsOf(suspects)
     .map(({ inside }) => inside)
     .join(' ');
@@ -70,7 +70,7 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   const contrasts = contrastsOf(suspects);
   const allPrefix = isAll && inside.of > 2 ? 'all ' : '';
   const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${allPrefix}${inside.of}`;
-  const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), whereOf(suspects)];
+  const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), suspectsLocationPhrase(suspects)];
   const here = words.filter((word) => word !== '').join(' ');
   if (outside.of === 0) return here;
   const onlyContrast = contrasts.length === 1 ? contrasts[0] : undefined;

@@ -3,7 +3,7 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import { definitionOf } from '../findings/catalogue.js';
 import { PLACEHOLDER, type Text, type Wording } from '../findings/definition.js';
 import type { MatchedFinding, NamedFinding } from './named-finding.js';
-import { briefly, inFull, suspectNames } from './suspect-names.js';
+import { joinAllNames, joinNamesShort, suspectNames } from './suspect-names.js';
 
 /** These fields of a finding come from its definition. */
 export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
@@ -35,7 +35,7 @@ export function describeFinding(named: NamedFinding | MatchedFinding, suspects: 
   // Likely causes belong to one title, so a variant that changes the title does not inherit them.
   const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;
   const names = suspectNames(suspects);
-  const [short, full] = [briefly(names), inFull(names)];
+  const [short, full] = [joinNamesShort(names), joinAllNames(names)];
   const fillInFull = (text: string): string => fill(text, { ...values, suspect: full, suspects: full });
   const causes = compact(likely ?? []).map(({ cause, check }) => ({ cause: fillInFull(cause), check: fillInFull(check) }));
   return {

@@ -8,7 +8,7 @@ export interface Parties {
   /** The failed call tried to reach this target. */
   readonly target: string;
   /** The component that produced the error message. */
-  readonly speaker: string;
+  readonly reporter: string;
 }
 
 interface Advice {
@@ -51,32 +51,35 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   disk: {
     name: 'a disk error',
     isInfrastructure: true,
-    firstCheck: ({ speaker }) =>
+    firstCheck: ({ reporter: speaker }) =>
       `Run \`df -h\` and \`df -i\` on the machine of ${speaker}, and look for a volume that is full or read-only.`,
   },
   memory: {
     name: 'a lack of memory',
     isInfrastructure: true,
-    firstCheck: ({ speaker }) => `Compare the memory that ${speaker} uses with its limit, and with that of its machine or container.`,
+    firstCheck: ({ reporter: speaker }) =>
+      `Compare the memory that ${speaker} uses with its limit, and with that of its machine or container.`,
   },
   'process-limit': {
     name: 'a process limit',
     isInfrastructure: true,
-    firstCheck: ({ speaker }) => `Count the open files, sockets and threads of ${speaker}, and compare them with /proc/PID/limits.`,
+    firstCheck: ({ reporter: speaker }) =>
+      `Count the open files, sockets and threads of ${speaker}, and compare them with /proc/PID/limits.`,
   },
   'connection-limit': {
     name: 'a connection limit',
-    firstCheck: ({ speaker }) => `Count the connections of ${speaker} by client, and compare them with the limit that the error names.`,
+    firstCheck: ({ reporter: speaker }) =>
+      `Count the connections of ${speaker} by client, and compare them with the limit that the error names.`,
   },
   'file-permission': {
     name: 'a permission error',
     isInfrastructure: true,
-    firstCheck: ({ speaker }) => `Compare owner and mode of the file in the error with the user that ${speaker} runs as.`,
+    firstCheck: ({ reporter: speaker }) => `Compare owner and mode of the file in the error with the user that ${speaker} runs as.`,
   },
   software: {
     name: 'a Python exception',
     isInfrastructure: true,
-    firstCheck: ({ speaker }) =>
+    firstCheck: ({ reporter: speaker }) =>
       `Read the traceback in the log of ${speaker}. Then compare its image and packages (\`pip freeze\`) with those before the last deployment.`,
   },
   'api-key': {
@@ -89,7 +92,8 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'rate-limit': {
     name: 'a rate limit',
-    firstCheck: ({ speaker }) => `Compare the rate of requests with the limit of ${speaker}, which may count by key or by address.`,
+    firstCheck: ({ reporter: speaker }) =>
+      `Compare the rate of requests with the limit of ${speaker}, which may count by key or by address.`,
   },
   'no-connection': {
     name: 'a connection error',

@@ -2,7 +2,7 @@ import { casesNamed, failed, groupedBy, isUser, judged } from '../../judge/resul
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { oncePer } from '../../model/once.js';
-import { fieldsWithout, hasFactorsOf, involvesSuspects, type NameField, nameBy } from '../facts/factors.js';
+import { caseKeyBy, fieldsWithout, hasFactorsOf, involvesSuspects, type NameField } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { countedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
@@ -22,7 +22,7 @@ const caseGrouperFor = oncePer((view: RunView) => {
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
     const cached = cache.get(fields.join());
     if (cached !== undefined) return cached;
-    const groups = groupedBy(evaluatedCases, (testCase) => nameBy(fields, testCase.cell));
+    const groups = groupedBy(evaluatedCases, (testCase) => caseKeyBy(fields, testCase.cell));
     cache.set(fields.join(), groups);
     return groups;
   };
@@ -37,7 +37,7 @@ function areEqualButForSuspects(
 ): boolean {
   const fields = fieldsWithout(suspects);
   // The kind of token is part of the request, because a global token and a user's token call different paths.
-  const requestOf = ({ cell }: JudgedCase): string => `${nameBy(fields, cell)} ${isUser(view, cell.identity)}`;
+  const requestOf = ({ cell }: JudgedCase): string => `${caseKeyBy(fields, cell)} ${isUser(view, cell.identity)}`;
   const failedRequests = new Set(failures.map(requestOf));
   return controls.every((control) => failedRequests.has(requestOf(control)));
 }
@@ -54,7 +54,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, suspects));
   // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
-  const groupKeys = new Set(relevantFailures.map(({ cell }) => nameBy(fields, cell)));
+  const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
   const groups = caseGrouperFor(view)(fields);
   const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, suspects));
   const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, suspects));

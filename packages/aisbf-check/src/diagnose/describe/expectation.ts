@@ -25,10 +25,10 @@ const shapeOf = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpR
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
 /** Every HTTP request that the run sent. */
-export const sentIn = oncePer((view: RunView) => httpExchanges(view.seen.all()));
+export const sentExchanges = oncePer((view: RunView) => httpExchanges(view.seen.all()));
 
 const byShapeAndAddress = oncePer((view: RunView) => {
-  const shapes = [...groupedBy(sentIn(view), ({ request }) => shapeOf(request))];
+  const shapes = [...groupedBy(sentExchanges(view), ({ request }) => shapeOf(request))];
   return new Map(shapes.map(([shape, equal]) => [shape, groupedBy(equal, ({ request }) => destinationName(request.to))]));
 });
 
@@ -61,14 +61,14 @@ export function expectationOf(view: RunView, exchange: Exchange): Expectation {
  * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. An interactive zsh does not recognize comments by default
  * (INTERACTIVE_COMMENTS), so without the semicolon curl would treat these words as hosts and send them the token.
  */
-export function commentOf({ result, times, of, control }: Expectation): string {
+export function expectationComment({ result, times, of, control }: Expectation): string {
   const share = times === of ? '' : ` in ${times} of ${of}`;
   const comparison = control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`;
   return `; # ${result} here${share}${comparison}`;
 }
 
 /** Returns the shell comment for a command that repeats the selected requests. It is empty if no status shows a failure. */
-export function commentOn(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
-  const failure = sentIn(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
-  return failure === undefined ? '' : commentOf(expectationOf(view, failure));
+export function commentOnFirstFailure(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
+  const failure = sentExchanges(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
+  return failure === undefined ? '' : expectationComment(expectationOf(view, failure));
 }

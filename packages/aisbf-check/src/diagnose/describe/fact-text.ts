@@ -1,7 +1,7 @@
 import { type DataField, isList, isMap, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Json } from '../../model/test-result.js';
-import { inFull } from './suspect-names.js';
+import { joinAllNames } from './suspect-names.js';
 
 /**
  * Helpers that format the data of test results as facts: the lines of evidence that a finding shows. A record of an older release may lack a
@@ -44,7 +44,7 @@ export function listed(cases: Cases, source: Source, separator = ', '): string |
 }
 
 /** The distinct values: `a, b and c`. */
-export const listedWithAnd = (cases: Cases, source: Source): string | undefined => inFull(distinctValues(cases, source)) || undefined;
+export const listedWithAnd = (cases: Cases, source: Source): string | undefined => joinAllNames(distinctValues(cases, source)) || undefined;
 
 export const firstValue = (cases: Cases, source: Source): string | undefined => distinctValues(cases, source)[0];
 

@@ -9,7 +9,7 @@ import { involvesSuspects } from '../facts/factors.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Claim } from '../rule.js';
 import { curlOf } from './curl.js';
-import { commentOf, type Expectation, expectationOf, isHealthy, resultOf, sentIn } from './expectation.js';
+import { type Expectation, expectationComment, expectationOf, isHealthy, resultOf, sentExchanges } from './expectation.js';
 
 // Chooses the failed request that best demonstrates a claim (a proposed finding), and turns it into a curl command for the user.
 // The claim's `culprits` are its suspects, each with a kind (`factor`) and a name (`level`).
@@ -49,7 +49,7 @@ function failsAgain(view: RunView, { exchange: { request }, result, times, of }:
   const mayBeIntermittent = comparedWith === 'same-checks' || request.to.kind !== 'node';
   if (of > 2 || testsBodySize || !mayBeIntermittent) return true;
   // 1 or 2 failures may be chance, so all similar requests must have failed in the same way.
-  const family = sentIn(view).filter((other) => familyOf(other.request) === familyOf(request));
+  const family = sentExchanges(view).filter((other) => familyOf(other.request) === familyOf(request));
   return family.length > 1 && family.every((other) => resultOf(other) === result);
 }
 
@@ -129,5 +129,5 @@ export function failedRequest(view: RunView, claim: Claim): string | undefined {
   if (command === undefined) return undefined;
   const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * of) / times));
   const commandOrLoop = times < of ? `for i in $(seq ${repeats}); do ${command}; done` : command;
-  return `${commandOrLoop}${commentOf(best)}`;
+  return `${commandOrLoop}${expectationComment(best)}`;
 }

@@ -8,7 +8,7 @@ import type { Secret } from '../../model/secret.js';
 import { shellQuote as quoted, shellRedisUrl } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
 import { curlTarget } from './curl.js';
-import { commentOn } from './expectation.js';
+import { commentOnFirstFailure } from './expectation.js';
 
 // Builds the shell commands that findings suggest to run next. The commands refer to secrets by variable or file, so they run as printed.
 // The cluster's `entry` is its load balancer.
@@ -34,7 +34,7 @@ function resultComment(view: RunView, address: string, path: string, token: Secr
     id === undefined ? bearer.kind === 'none' : bearer.kind === 'identity' && bearer.id === id;
   const isSameRequest = (request: HttpRequest): boolean =>
     request.method === 'GET' && request.path === path && destinationName(request.to) === address && hasToken(request);
-  return commentOn(view, isSameRequest);
+  return commentOnFirstFailure(view, isSameRequest);
 }
 
 const readNode = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
@@ -82,7 +82,7 @@ export function probeChat(view: RunView, { key, to, path, bearer, body }: HttpRe
   // The shell appends the current time to the prompt, so that the response cache cannot serve it.
   const json = `'${escapedStart}'$(date +%s%N)'"}]}'`;
   const timedCurl = curl(view, base, path, token).replace('-m 10', "-N -m 60 -w '\\n%{http_code} after %{time_total} s\\n'");
-  const comment = commentOn(view, (request) => request.key === key);
+  const comment = commentOnFirstFailure(view, (request) => request.key === key);
   return `${timedCurl} -H 'content-type: application/json' -d ${json}${comment}`;
 }
 

@@ -9,7 +9,7 @@ import { failedCallsTo } from '../facts/provider-calls.js';
 import { definitionOf } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
-import { inTheirWords } from './in-their-words.js';
+import { quoteResponses } from './quote-responses.js';
 
 // Adds a quoted error message, and advice that fits it, to a claim (a proposed finding).
 
@@ -48,16 +48,16 @@ function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties 
   switch (mainAuthor) {
     case 'provider': {
       const name = provider === undefined ? 'a provider' : `provider ${provider}`;
-      return { caller: node, target: `the endpoint of ${name}`, speaker: areRelayed(id, errors) ? name : node };
+      return { caller: node, target: `the endpoint of ${name}`, reporter: areRelayed(id, errors) ? name : node };
     }
     case 'store':
-      return { caller: node, target, speaker: 'MySQL or Redis' };
+      return { caller: node, target, reporter: 'MySQL or Redis' };
     case 'balancer':
-      return { caller: 'the balancer', target: 'a node', speaker: 'the balancer' };
+      return { caller: 'the balancer', target: 'a node', reporter: 'the balancer' };
     case 'proxy':
-      return { caller: `the proxy in front of ${node}`, target: node, speaker: `the proxy in front of ${node}` };
+      return { caller: `the proxy in front of ${node}`, target: node, reporter: `the proxy in front of ${node}` };
     default:
-      return { caller: node, target, speaker: node };
+      return { caller: node, target, reporter: node };
   }
 }
 
@@ -65,7 +65,7 @@ function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties 
 function withQuotationFirst(facts: readonly string[], errors: readonly Responded[]): readonly string[] {
   const quotation = mostFrequentResponse(errors)?.quotation ?? '';
   const [quoting, others] = partition(facts, (line) => line.includes(quotation));
-  return [...(quoting.length > 0 ? quoting : [`responses: ${inTheirWords(errors)}`]), ...others];
+  return [...(quoting.length > 0 ? quoting : [`responses: ${quoteResponses(errors)}`]), ...others];
 }
 
 /**

@@ -11,11 +11,11 @@ export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
 }
 
 /** Joins names for a title: `a and b`, or `a and 3 others`. */
-export function briefly([first = '', second, ...more]: readonly string[]): string {
+export function joinNamesShort([first = '', second, ...more]: readonly string[]): string {
   if (second === undefined) return first;
   return more.length === 0 ? `${first} and ${second}` : `${first} and ${more.length + 1} others`;
 }
 
 /** Joins all names: `a, b and c`. It avoids `Intl.ListFormat`, whose locale data takes 50 ms to load, a sixth of a whole command. */
-export const inFull = (names: readonly string[]): string =>
+export const joinAllNames = (names: readonly string[]): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

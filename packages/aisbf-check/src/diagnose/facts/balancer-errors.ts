@@ -22,7 +22,7 @@ const MAX_WAIT_RATIO = 1.5;
 export const saysNoUpstream = ({ reading: { words: message } }: Responded): boolean => NO_UPSTREAM.test(message);
 
 /** Returns how long the balancer waits before it reports that it has no node, if that time is about constant. */
-export function evenWaitMs(errors: readonly Responded[]): number | undefined {
+export function constantWaitMs(errors: readonly Responded[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
   if (waitsMs.length < MIN_WAITS) return undefined;
   const [shortest, usual] = [Math.min(...waitsMs), median(waitsMs)];
@@ -30,7 +30,7 @@ export function evenWaitMs(errors: readonly Responded[]): number | undefined {
 }
 
 export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' | 'no-upstream-after-wait' =>
-  evenWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
+  constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
 export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-wait' | 'own-page' | 'one-path' | 'streams' | 'partly';

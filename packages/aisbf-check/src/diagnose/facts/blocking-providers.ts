@@ -26,17 +26,18 @@ export const wasSentOverHttp = (observation: Observation): observation is HttpOb
 export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
 /** Returns the name of the request's target, such as a node id or `balancer`. */
-export const placeOf = ({ question }: HttpObservation): string => destinationName(question.to);
+export const targetNameOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
 /** True if both requests were in flight at the same time and may have gone to the same node. */
 export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation): boolean {
-  const mayShareNode = [first, second].some(({ question }) => question.to.kind === 'balancer') || placeOf(first) === placeOf(second);
+  const mayShareNode =
+    [first, second].some(({ question }) => question.to.kind === 'balancer') || targetNameOf(first) === targetNameOf(second);
   return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
 }
 
 /** True if these requests went to more than one target, so that their symptom is not specific to one node. One is enough in a 1-node cluster. */
 export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
-  observations.length > 0 && unique(observations.map(placeOf)).length >= Math.min(2, nodesOf(view).length);
+  observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, nodesOf(view).length);
 
 /** A provider that was slow in every call, and during whose calls the nodes served no other request. */
 export interface BlockingProvider {

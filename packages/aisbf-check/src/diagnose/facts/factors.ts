@@ -85,5 +85,5 @@ export function fieldsWithout(suspects: readonly Suspect[]): readonly NameField[
 }
 
 /** Returns a key for a test case from the given fields only. */
-export const nameBy = (fields: readonly NameField[], testCase: TestCase): string =>
+export const caseKeyBy = (fields: readonly NameField[], testCase: TestCase): string =>
   JSON.stringify(fields.map((field) => testCase[field] ?? null));

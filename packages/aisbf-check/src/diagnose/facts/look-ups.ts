@@ -58,7 +58,7 @@ export const failedLookUps = (view: RunView): readonly JudgedCase[] =>
  * Returns all test cases that a failing database explains: failed lookups, blocked test cases, and other slow requests to the same nodes.
  * Released nodes also read the database for listings, and serve nothing else while they wait.
  */
-export function withoutDatabase(view: RunView): readonly JudgedCase[] {
+export function effectsOfFailingDatabase(view: RunView): readonly JudgedCase[] {
   const failing = failedLookUps(view);
   const nodes = nodesOf(view).filter((node) => failing.some(({ cell }) => cell.node === node));
   return [
@@ -75,7 +75,7 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
 
 /** Like the function above, but returns nothing unless a lookup has failed. */
 export const effectsOfFailedLookUps = (view: RunView): readonly JudgedCase[] =>
-  failedLookUps(view).length === 0 ? [] : withoutDatabase(view);
+  failedLookUps(view).length === 0 ? [] : effectsOfFailingDatabase(view);
 
 const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
 

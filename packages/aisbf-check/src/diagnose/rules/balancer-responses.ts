@@ -18,7 +18,7 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { type DetectedPattern, sampleOf } from '../../patterns/sample.js';
 import { evenWaitFacts } from '../describe/balancer-text.js';
 import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
-import { inTheirWords } from '../describe/in-their-words.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { scopeFacts } from '../describe/scope-text.js';
 import { classifyBalancerErrors, classifyNoUpstream, MIN_LIMIT_MS, saysNoUpstream } from '../facts/balancer-errors.js';
 import { isBlocked } from '../facts/consequences.js';
@@ -103,7 +103,7 @@ function trafficThroughBalancer(view: RunView): BalancerTraffic {
 
 /** Says how many responses were errors, and quotes their messages. */
 const errorShareFact = ({ all }: BalancerTraffic, errors: readonly Responded[]): string =>
-  `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${inTheirWords(errors)}`;
+  `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${quoteResponses(errors)}`;
 
 /** Returns a claim against the balancer if the errors made a test case fail, and otherwise no claim. */
 const claimIfAnyFailed = (

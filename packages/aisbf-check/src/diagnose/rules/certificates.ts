@@ -16,7 +16,7 @@ import type { Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 import { showCertificate } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { briefly } from '../describe/suspect-names.js';
+import { joinNamesShort } from '../describe/suspect-names.js';
 import { balancerReadsExplainedBy, failingOn, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -131,7 +131,7 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
   const names = cases.map((testCase) => suspectOf(testCase).level);
   return [
     makeClaim('certificates', {
-      finding: kind.finding(variantFor(view, cases), { place: briefly(names), places: names.join(', ') }, first),
+      finding: kind.finding(variantFor(view, cases), { place: joinNamesShort(names), places: names.join(', ') }, first),
       suspects,
       facts: cases.map(describeCertificate),
       next: showCertificate(view, first.cell),

@@ -7,7 +7,7 @@ import { didNotPass, directCasesOn, isOfCheck, nodesOf, plural, unique } from '.
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
-import { inTheirWords } from '../describe/in-their-words.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { withoutPeers } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
@@ -97,7 +97,7 @@ function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[
       finding: { id: 'client-refused', variant: hitsRoutes ? 'routes' : undefined },
       suspects: [{ factor: 'setting', level: 'client' }],
       facts: [
-        `responses: ${inTheirWords(refused)}`,
+        `responses: ${quoteResponses(refused)}`,
         `${unique(refused.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
       // `withoutPeers` adds the comparisons that had no other node left to compare with.

@@ -1,7 +1,7 @@
 import { failed, failedWith, flag, hasCode, nodesOf, servedNode, texts, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { briefly, inFull } from '../describe/suspect-names.js';
+import { joinAllNames, joinNamesShort } from '../describe/suspect-names.js';
 import type { ConfigGap } from '../facts/config-gaps.js';
 import { isBlocked } from '../facts/consequences.js';
 import { itemName } from '../facts/node-listings.js';
@@ -41,8 +41,9 @@ function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedF
   const [item = ''] = namesOf(items);
   // A node that returned no listing may have the item too. The title must then not say that only the known owners have it.
   const isEveryNodeKnown = having.length + lacking.length === nodesOf(view).length;
-  if (having.length > lacking.length || !isEveryNodeKnown) return { id, variant: 'lacks-item', values: { item, owners: briefly(having) } };
-  return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: briefly(having) } };
+  if (having.length > lacking.length || !isEveryNodeKnown)
+    return { id, variant: 'lacks-item', values: { item, owners: joinNamesShort(having) } };
+  return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: joinNamesShort(having) } };
 }
 
 /** The failed and skipped test cases of the routes that need the items, on the lacking nodes and through the balancer. */
@@ -69,8 +70,8 @@ export function configGapClaim(view: RunView, gap: ConfigGap, differences: reado
     finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),
     facts: [
-      `missing on ${inFull(lacking)}: ${inFull(namesOf(items))}`,
-      `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${inFull(routes)}; present on ${briefly(having)}`,
+      `missing on ${joinAllNames(lacking)}: ${joinAllNames(namesOf(items))}`,
+      `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${joinAllNames(routes)}; present on ${joinNamesShort(having)}`,
       ...(differingListings.length > 0 ? [`the nodes differ in: ${differingListings.join(', ')}`] : []),
     ],
     explains: [...differences, ...chatsOf(view, gap), ...effects],

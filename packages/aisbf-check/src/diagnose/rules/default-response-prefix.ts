@@ -1,7 +1,7 @@
 import { casesOf, failedWith, passed, text, texts } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { scanKeys } from '../describe/follow-up.js';
-import { inFull } from '../describe/suspect-names.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
@@ -41,9 +41,9 @@ export const defaultResponsePrefix: Rule = {
       suspects: [{ factor: 'setting', level: 'response_cache.redis_key_prefix' }],
       facts: [
         `the response prefix of this cluster is the default, ${prefix}; another cache prefix does not change it`,
-        ...(neighbours.length > 0 ? [`no response prefix is declared or seen for ${inFull(neighbours)}`] : []),
+        ...(neighbours.length > 0 ? [`no response prefix is declared or seen for ${joinAllNames(neighbours)}`] : []),
         ...(undeclared.length > 0
-          ? [`keys under ${inFull(undeclared)} show an undeclared environment; no response prefix is seen for it`]
+          ? [`keys under ${joinAllNames(undeclared)} show an undeclared environment; no response prefix is seen for it`]
           : []),
       ],
       next: scanKeys(view, `${prefix}*`),

@@ -1,7 +1,7 @@
 import { groupBy } from 'es-toolkit';
 import { directChats, failed, hasCode, passed, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { inFull } from '../describe/suspect-names.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
@@ -18,7 +18,7 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
   const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && passed(chat));
   if (hasCompletedChat) return [];
   const rotations = item.kind === 'autoselect' ? (emptyOn[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
-  const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${inFull(rotations)})`;
+  const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${joinAllNames(rotations)})`;
   // If an autoselect has only empty rotations, the operator must fill one of those.
   const toFill: ConfigItem = rotations[0] === undefined ? item : { kind: 'rotation', id: rotations[0] };
   const claim = makeClaim('empty-routes', {

@@ -1,6 +1,6 @@
 import { directChats, failedWith, hasCode, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { errorsInTheirWords } from '../describe/in-their-words.js';
+import { errorResponseFacts } from '../describe/quote-responses.js';
 import { balancerReadsExplainedBy, isBlocked } from '../facts/consequences.js';
 import { prevailingClass } from '../facts/error-classes.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
@@ -68,7 +68,7 @@ function propose(view: RunView): readonly Claim[] {
       facts: [
         `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${formatCodeCounts(failures)})`,
         // These lines quote the error responses.
-        ...errorsInTheirWords(view, failures),
+        ...errorResponseFacts(view, failures),
       ],
       explains: [
         ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),

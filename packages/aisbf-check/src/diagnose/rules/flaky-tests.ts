@@ -3,7 +3,7 @@ import { cameLate } from '../../judge/observer/timing-failures.js';
 import { casesNamed, casesOf, count, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
-import { inFull } from '../describe/suspect-names.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { everything } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -54,7 +54,7 @@ function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): C
     suspects: shared.length === 0 ? [everything] : shared,
     attribution: shared.length === 0 ? 'unattributed' : 'ambiguous',
     facts: [
-      shared.length === 0 ? 'they share no node, provider, route or identity' : `all of them share ${inFull(names)}`,
+      shared.length === 0 ? 'they share no node, provider, route or identity' : `all of them share ${joinAllNames(names)}`,
       ...flaky.slice(0, 1).map(({ id, verdict }) => `${id}: ${verdict.reason}`),
     ],
     next: `aisbf-check explain ${check}`,

@@ -18,7 +18,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { inFull } from '../describe/suspect-names.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
 import { balancerReadsExplainedBy, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
 import { openNodes } from '../facts/node-states.js';
@@ -110,7 +110,7 @@ function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
     finding: { id: failures.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: nodes.map(nodeSuspect),
     facts: [
-      `${inFull(nodes)} ${isSingleNode ? 'differs' : 'agree with each other, and differ from the rest'} in: ${comparedItemsOf(failures).join(', ') || 'the routes it knows'}`,
+      `${joinAllNames(nodes)} ${isSingleNode ? 'differs' : 'agree with each other, and differ from the rest'} in: ${comparedItemsOf(failures).join(', ') || 'the routes it knows'}`,
       ...(missing.length > 0 ? [`${isSingleNode ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
     ],
     explains: [

@@ -1,6 +1,6 @@
 import { casesOf, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { inFull } from '../describe/suspect-names.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -26,7 +26,7 @@ function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]
     finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
     suspects: [{ factor: 'identity', level: identity }],
     facts: [
-      `the nodes accept the token of ${identity} and list ${inFull(models)}, but report ${models.length === 1 ? 'it' : 'them'} as unknown below /api/u/${username}`,
+      `the nodes accept the token of ${identity} and list ${joinAllNames(models)}, but report ${models.length === 1 ? 'it' : 'them'} as unknown below /api/u/${username}`,
       `declared routes: ${routes.join(', ')}`,
     ],
     explains: [...denied, ...skipped],

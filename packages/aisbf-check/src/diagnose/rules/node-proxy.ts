@@ -3,7 +3,7 @@ import { areInterceptedByGateway } from '../../contracts/exchange.js';
 import { count, directCasesOn, directChats, failed, failedWith, groupedBy, nodesOf, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
-import { inTheirWords } from '../describe/in-their-words.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { scopeFacts } from '../describe/scope-text.js';
 import { balancerReadsExplainedBy, isBlocked, throughBalancer, withoutPeers } from '../facts/consequences.js';
 import { mostFrequentResponse } from '../facts/error-responses.js';
@@ -73,7 +73,7 @@ function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
         : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: closed.join(', ') } },
     // If only some paths are blocked, the suspect is the setting `nodes` of the cluster file.
     suspects: [closed.length === 0 ? everything : { factor: 'setting', level: 'nodes' }],
-    facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${inTheirWords(errors)}`],
+    facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${quoteResponses(errors)}`],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlocked),
@@ -113,7 +113,7 @@ export const nodeProxy: Rule = {
           const responses = exchangesWith(view, node);
           const errors = responses.filter(isProxyError);
           return [
-            `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${inTheirWords(errors)}`,
+            `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${quoteResponses(errors)}`,
             // These lines say which kinds of request the errors are limited to.
             ...scopeFacts(scopeOfErrors(errors, responses)),
           ];

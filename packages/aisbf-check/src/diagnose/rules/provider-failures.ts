@@ -1,9 +1,9 @@
 import { failed, nodesOf, plural, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { ERROR_ADVICE } from '../describe/error-advice.js';
-import { errorsInTheirWords, inTheirWords } from '../describe/in-their-words.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { inFull } from '../describe/suspect-names.js';
+import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import type { ProviderStatus } from '../facts/controls.js';
 import { prevailingClass } from '../facts/error-classes.js';
 import { causeIn, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
@@ -86,7 +86,7 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
 
 /** Summarizes the results of the direct chats over these providers in one line of evidence. */
 function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: FailureKind): string {
-  const names = inFull(group.map(({ provider }) => provider));
+  const names = joinAllNames(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
   const codes = unique(group.flatMap((status) => status.codes)).join(', ');
   if (id === 'provider-too-expensive')
@@ -114,8 +114,8 @@ export function failingProviders(view: RunView, group: readonly ProviderStatus[]
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
   // The evidence quotes the error responses of the failed test cases, or else those of the direct calls.
-  const errorsOfCases = errorsInTheirWords(view, explains.filter(failed));
-  const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${inTheirWords(calls)}`];
+  const errorsOfCases = errorResponseFacts(view, explains.filter(failed));
+  const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${quoteResponses(calls)}`];
   const cooling = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
   // If the failure was seen through only one node, that node's link to the provider is an alternative suspect (`rivals`).

@@ -2,7 +2,7 @@ import { saysDisabled, whyDisabled } from '../../checks/scenarios/disabled-provi
 import { failed, failedWith, passed, plural, sameChatOnEachNode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { probeChat } from '../describe/follow-up.js';
-import { inTheirWords } from '../describe/in-their-words.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
 import { callsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -30,7 +30,7 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
       isHarmless: routesSurviveWithout(view, provider, broken),
       suspects: [{ factor: 'provider', level: provider }],
       facts: [
-        `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${inTheirWords(refusals)}`,
+        `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
         ...facts,
         ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
       ],

@@ -1,6 +1,6 @@
 import { failed, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { errorsInTheirWords } from '../describe/in-their-words.js';
+import { errorResponseFacts } from '../describe/quote-responses.js';
 import { controlsOf, type ProviderStatus, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { isOwnError } from '../facts/own-error.js';
@@ -48,7 +48,7 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     facts: [
       `${status.provider} fails through ${node} (${codeList(status.codes)}) and completes through ${status.working.join(', ')}`,
       // These lines quote the error responses.
-      ...errorsInTheirWords(view, casesExplainedByProvider(view, status.provider, node).filter(failed)),
+      ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(failed)),
     ],
     explains: casesExplainedByProvider(view, status.provider, node),
   });

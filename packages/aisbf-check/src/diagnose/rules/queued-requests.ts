@@ -13,7 +13,7 @@ import {
   type HttpObservation,
   isOnSeveralNodes,
   mayOverlapOnNode,
-  placeOf,
+  targetNameOf,
   wasSentOverHttp,
 } from '../facts/blocking-providers.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -70,14 +70,16 @@ function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider
   const shortestCallMs = Math.min(...callsMs);
   const longestCallMs = Math.max(...callsMs);
   // A target that never responded quickly is slow by itself, and not because of a queue.
-  const quickTargets = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(placeOf));
+  const quickTargets = new Set(
+    sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(targetNameOf),
+  );
   // A provider that is never quicker than the blocker is slow by itself, whatever else its node waits for.
   const quickProviders = new Set(
     sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
   );
   const waitedForOtherCall = ({ question, durationMs }: HttpObservation): boolean =>
     hasOtherCallers && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
-  return (late) => quickTargets.has(placeOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
+  return (late) => quickTargets.has(targetNameOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);

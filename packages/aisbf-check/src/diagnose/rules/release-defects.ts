@@ -2,8 +2,8 @@ import { quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
 import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { inTheirWords } from '../describe/in-their-words.js';
-import { briefly } from '../describe/suspect-names.js';
+import { quoteResponses } from '../describe/quote-responses.js';
+import { joinNamesShort } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { jsonFrom } from '../facts/node-listings.js';
@@ -52,12 +52,12 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
   const routes = routesOver(view, providers).filter(hasNotPassed);
   return [
     makeClaim(RULE, {
-      finding: { id: 'release-defect', values: { release: contract.release, types: briefly(brokenTypes) } },
+      finding: { id: 'release-defect', values: { release: contract.release, types: joinNamesShort(brokenTypes) } },
       isHarmless: providers.every((provider) => routesSurviveWithout(view, provider, new Set(providers))),
       suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [
         `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
-        `responses: ${inTheirWords(errors)}`,
+        `responses: ${quoteResponses(errors)}`,
         ...(routes.length > 0 ? [`declared routes that failed or were skipped for it: ${routes.join(', ')}`] : []),
       ],
       explains: providers.flatMap((provider) => casesExplainedByProvider(view, provider)),
@@ -79,7 +79,7 @@ function brokenUserRoutes(view: RunView): readonly Claim[] {
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
       suspects: routes.map((route) => ({ factor: 'route', level: route })),
-      facts: [`responses: ${inTheirWords(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
+      facts: [`responses: ${quoteResponses(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
       explains: [...errors, ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlocked(testCase))],
     }),
   ];
@@ -126,7 +126,7 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'endpoints', values: { release } },
       suspects: [],
-      facts: [`responses to POST ${paths.join(', ')}: ${inTheirWords(confirmed.map(({ exchange }) => exchange))}`],
+      facts: [`responses to POST ${paths.join(', ')}: ${quoteResponses(confirmed.map(({ exchange }) => exchange))}`],
       explains: confirmed.map(({ testCase }) => testCase),
     }),
   ];

@@ -3,9 +3,9 @@ import { groupedBy, nodesOf, plural, providersOf, unique } from '../../judge/res
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { destinationName } from '../../model/key.js';
-import { sentIn } from '../describe/expectation.js';
+import { sentExchanges } from '../describe/expectation.js';
 import { repeatChat } from '../describe/failed-request.js';
-import { inTheirWords } from '../describe/in-their-words.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { failingNodes } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -50,7 +50,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
       `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
-      ...(networkErrors.length < failures.length ? [`responses: ${inTheirWords(failures.filter(hasResponse))}`] : []),
+      ...(networkErrors.length < failures.length ? [`responses: ${quoteResponses(failures.filter(hasResponse))}`] : []),
       ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${unique(networkErrors).join(', ')})`] : []),
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
@@ -71,7 +71,7 @@ export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlyS
   const explainedIds = explained();
   const providers = new Set(skipped.filter(({ id }) => !explainedIds.has(id)).flatMap(providersOf));
   // A node that fails over every provider has its own finding, and says nothing about any of them.
-  const direct = sentIn(view).filter(
+  const direct = sentExchanges(view).filter(
     ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !failingNodes(view).has(to.id),
   );
   const failing = [...groupedBy(direct, ({ request }) => request.factors.provider)].filter(

@@ -49,6 +49,6 @@ export function startTestCases(
   return (onlyNew = false) => {
     const responsesSoFar = session.seen.currentView();
     // Both methods resume the generators. `advanceMeanwhile` leaves out the probes that an earlier call has returned.
-    return onlyNew ? driver.advanceMeanwhile(responsesSoFar, onError) : driver.advance(responsesSoFar, onError);
+    return onlyNew ? driver.advanceWhileInFlight(responsesSoFar, onError) : driver.advance(responsesSoFar, onError);
   };
 }

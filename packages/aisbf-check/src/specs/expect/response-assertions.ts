@@ -17,7 +17,7 @@ import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } f
  */
 
 /** A response with what is needed to evaluate it. */
-export interface Evaluated {
+export interface ResponseToEvaluate {
   readonly ctx: CheckContext;
   readonly response: Response;
   readonly durationMs: number;
@@ -46,7 +46,7 @@ function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matche
 }
 
 /** Applies a JMESPath expression to the response, and tests the selected value. */
-function evaluateExpression({ response, variables }: Evaluated, template: string, matcher: Matcher): Evaluation {
+function evaluateExpression({ response, variables }: ResponseToEvaluate, template: string, matcher: Matcher): Evaluation {
   const expression = fillExpression(template, variables);
   const json = jsonIn(response);
   const expected = (): string => `${expression} ${describeMatcher(matcher)}`;
@@ -64,7 +64,7 @@ export function evaluateSchema(subject: string, value: unknown, schema: JsonSche
 }
 
 /** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
-function evaluateShippedSchema({ ctx, response }: Evaluated, name: string): Evaluation {
+function evaluateShippedSchema({ ctx, response }: ResponseToEvaluate, name: string): Evaluation {
   const schema = ctx.contract.schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);
   const [issue] = schema.safeParse(jsonIn(response)).error?.issues ?? [];
@@ -72,7 +72,7 @@ function evaluateShippedSchema({ ctx, response }: Evaluated, name: string): Eval
   return mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`);
 }
 
-function evaluateBody(evaluated: Evaluated, expected: Expected): Evaluation {
+function evaluateBody(evaluated: ResponseToEvaluate, expected: Expected): Evaluation {
   const { response, variables } = evaluated;
   const json = jsonIn(response);
   switch (expected.kind) {
@@ -104,7 +104,7 @@ function holdsForMoreKeys({ contains, length = {}, ...others }: Matcher): boolea
  * Evaluates one of a spec's expectations that apply to any response. Returns undefined if it is met.
  * Chat expectations, `status` and `sameOnAllNodes` are evaluated elsewhere.
  */
-export function evaluateResponse(evaluated: Evaluated, expected: Expected): Evaluation {
+export function evaluateResponse(evaluated: ResponseToEvaluate, expected: Expected): Evaluation {
   const { response, durationMs, variables } = evaluated;
   if (expected.kind === 'maxLatencyMs') return evaluateTime('a response', durationMs, expected.limit);
   if (expected.kind === 'header' && response.kind === 'http')

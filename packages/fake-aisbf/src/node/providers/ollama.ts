@@ -6,7 +6,7 @@ import { dumps, repr } from '../python.js';
 import { jsonErrorText } from '../python-json.js';
 import type { UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
-import type { ProviderParts } from './parts.js';
+import type { ProviderCallContext } from './call-context.js';
 
 // This file imitates how a real AISBF node calls an Ollama provider, including the error messages of its Python code.
 
@@ -24,7 +24,7 @@ function parseObject(text: string): JsonObject | undefined {
 }
 
 /** Before each chat, a real node requests `/api/tags` and accepts any JSON object, whatever the status. */
-async function checkConnection({ node, id, config }: ProviderParts): Promise<void> {
+async function checkConnection({ node, id, config }: ProviderCallContext): Promise<void> {
   try {
     const response = await node.upstream.send({ provider: id, method: 'GET', url: `${config.endpoint}/api/tags`, timeoutMs: 10_000 });
     if (parseObject(response.text) === undefined) throw new UpstreamError(jsonErrorText(response.text));
@@ -65,7 +65,7 @@ function parseGenerateResponse(text: string): JsonObject {
 }
 
 /** Builds the request to Ollama's `/api/generate`. */
-function buildGenerateCall(parts: ProviderParts, request: ChatRequest, { stream }: { readonly stream: boolean }) {
+function buildGenerateCall(parts: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }) {
   const { config } = parts;
   const options = {
     temperature: request.temperature ?? 1,
@@ -82,7 +82,7 @@ function buildGenerateCall(parts: ProviderParts, request: ChatRequest, { stream 
 }
 
 /** Runs `work` and records any error as a failure of the provider. A call to a disabled provider counts as a failure too. */
-async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
+async function countingFailures<T>(parts: ProviderCallContext, work: () => Promise<T>): Promise<T> {
   try {
     if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
     return await work();
@@ -93,7 +93,7 @@ async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>)
 }
 
 /** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as released AISBF does. */
-export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
+export function ollamaChat(parts: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
   return countingFailures(parts, async () => {
     await checkConnection(parts);
     const call = buildGenerateCall(parts, request, { stream: false });
@@ -118,7 +118,7 @@ export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<
 }
 
 /** Streams a chat from an Ollama provider. Releases with the known bug `ollama-streams-harm` raise a NameError before they send the prompt. */
-export async function* ollamaStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
+export async function* ollamaStream(parts: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
   const call = await countingFailures(parts, async () => {
     await checkConnection(parts);
     return buildGenerateCall(parts, request, { stream: true });

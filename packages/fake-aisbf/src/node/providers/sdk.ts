@@ -4,7 +4,7 @@ import { dumps } from '../python.js';
 import { jsonErrorText } from '../python-json.js';
 import type { UpstreamCall, UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
-import type { ProviderParts } from './parts.js';
+import type { ProviderCallContext } from './call-context.js';
 import { sdkDump } from './sdk-dump.js';
 
 // This file imitates how a real AISBF node calls providers through the OpenAI SDK. That applies to the provider types kilo, openai and coderai.
@@ -13,7 +13,7 @@ const CHAT_TIMEOUT_MS = 600_000;
 const MAX_RETRIES = 2;
 const DEFAULT_COOLDOWN_SECONDS = 60;
 
-function buildChatCall(parts: ProviderParts, request: ChatRequest, { stream }: { readonly stream: boolean }): UpstreamCall {
+function buildChatCall(parts: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }): UpstreamCall {
   const { config } = parts;
   const base = config.endpoint.replace(/\/+$/, '');
   return {
@@ -58,7 +58,7 @@ function backoffMs(response: UpstreamResponse | undefined, attempt: number): num
 }
 
 /** The SDK makes up to 3 attempts. */
-async function sendWithRetries(parts: ProviderParts, call: UpstreamCall): Promise<UpstreamResponse> {
+async function sendWithRetries(parts: ProviderCallContext, call: UpstreamCall): Promise<UpstreamResponse> {
   for (let attempt = 0; ; attempt += 1) {
     const isLastAttempt = attempt === MAX_RETRIES;
     let response: UpstreamResponse | undefined;
@@ -74,7 +74,7 @@ async function sendWithRetries(parts: ProviderParts, call: UpstreamCall): Promis
 }
 
 /** Runs `work` unless the provider is disabled, and records any error of `work` as a failure of the provider. */
-async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
+async function countingFailures<T>(parts: ProviderCallContext, work: () => Promise<T>): Promise<T> {
   if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
   try {
     return await work();
@@ -85,7 +85,7 @@ async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>)
 }
 
 /** Sends a chat and returns the provider's completion. Fields that the SDK knows and the provider omitted are null. */
-export function sdkChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
+export function sdkChat(parts: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
   const send = (): Promise<UpstreamResponse> => sendWithRetries(parts, buildChatCall(parts, request, { stream: false }));
   return countingFailures(parts, async () => {
     // Quirks are known bugs of AISBF. With this one, the whole node waits for the provider: the gate holds back all other requests.
@@ -110,7 +110,7 @@ function streamErrorMessage(text: string): string {
   return message || 'Unknown error';
 }
 
-async function openStream(parts: ProviderParts, request: ChatRequest) {
+async function openStream(parts: ProviderCallContext, request: ChatRequest) {
   const response = await parts.node.upstream.open(buildChatCall(parts, request, { stream: true }));
   if (response.status < 400) return response;
   const message = streamErrorMessage(await response.body.text());
@@ -128,7 +128,7 @@ const hasFinishReason = (chunk: JsonObject): boolean => {
  * Forwards the provider's chunks, serialised again, and drops all other lines. A stream that ends early counts as a success.
  * With the quirk `sdk-streams-cut`, all provider types except kilo lose the final chunk and `[DONE]`.
  */
-export async function* sdkStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
+export async function* sdkStream(parts: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
   const dropsEnding = parts.node.quirks.has('sdk-streams-cut') && !parts.config.type.startsWith('kilo');
   const response = await countingFailures(parts, () => openStream(parts, request));
   for await (const line of readLines(response.body)) {

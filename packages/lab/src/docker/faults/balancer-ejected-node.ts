@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedWarning, suspect } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
 import { labContainers } from './lab-containers.js';
@@ -35,7 +35,7 @@ export const balancerEjectedNode = defineBuiltInFault({
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     const newConnections = node.wires.balancer.connections - connectionsBefore;
-    const isListening = await listens(directEndpoint(node));
+    const isListening = await acceptsConnections(directEndpoint(node));
     return {
       isActive: isListening && failed === 0 && newConnections === 0,
       observed: `${target} ${isListening ? 'listens' : 'does not listen'} and gets ${newConnections} of ${statuses.length} requests through the balancer; ${failed} fail`,

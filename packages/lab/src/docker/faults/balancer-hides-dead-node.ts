@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
 import { labContainers } from './lab-containers.js';
@@ -31,7 +31,7 @@ export const balancerHidesDeadNode = defineBuiltInFault({
     labContainers(lab).balancer.retry(false);
   },
   async proveActive({ lab, target }) {
-    const isOpen = await listens(directEndpoint(lab.node(target)));
+    const isOpen = await acceptsConnections(directEndpoint(lab.node(target)));
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {

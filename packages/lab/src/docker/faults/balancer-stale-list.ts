@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import { nodeOf } from '../../spec/spec.js';
 import { labContainers } from './lab-containers.js';
@@ -32,7 +32,7 @@ export const balancerStaleList = defineBuiltInFault({
   async proveActive({ lab, target }) {
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
-    const isListening = await listens(directEndpoint(lab.node(target)));
+    const isListening = await acceptsConnections(directEndpoint(lab.node(target)));
     const { output: balancerConfig } = await labContainers(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
     // The balancer is nginx or HAProxy, so there is one pattern for each configuration format.
     const hasOldAddress = balancerConfig.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(balancerConfig);

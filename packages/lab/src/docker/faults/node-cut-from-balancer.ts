@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens, probeTcpPort } from '../../faults/observe/tcp.js';
+import { acceptsConnections, probeTcpPort } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import type { Endpoint } from '../../net/endpoint.js';
 import { NODE_PORT } from '../docker-node.js';
@@ -41,7 +41,7 @@ export const nodeCutFromBalancer = defineBuiltInFault({
   async proveActive({ lab, target }) {
     const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
     const isInNetwork = balancerNetwork !== undefined && (await container().networks()).includes(balancerNetwork.name);
-    const isListening = await listens(directEndpoint(lab.node(target)));
+    const isListening = await acceptsConnections(directEndpoint(lab.node(target)));
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
 
 /** Fault: a node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
@@ -23,7 +23,7 @@ export const nodeCutOff = defineBuiltInFault({
   },
   async proveActive({ lab, target }) {
     const { Running, networks } = await inspectNodeContainer(lab, target);
-    const isOpen = await listens(directEndpoint(lab.node(target)));
+    const isOpen = await acceptsConnections(directEndpoint(lab.node(target)));
     return {
       isActive: Running && networks.length === 0 && !isOpen,
       observed: `its container ${Running ? 'runs' : 'does not run'} in ${networks.length} networks; its port is ${isOpen ? 'open' : 'out of reach'}`,

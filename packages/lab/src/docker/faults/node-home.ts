@@ -3,7 +3,7 @@ import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import type { Fault } from '../../faults/define-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import type { LabNode } from '../../lab-parts.js';
 import type { NodeExtras } from '../docker-node.js';
 import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
@@ -44,7 +44,7 @@ function defineUnwritableHomeFault({ id, title, containerSettings, errorPattern 
     async proveActive({ lab, target }) {
       const { Status, ExitCode } = await inspectNodeContainer(lab, target);
       const loggedError = errorPattern.exec(lab.node(target).log())?.[0];
-      const isOpen = await listens(directEndpoint(lab.node(target)));
+      const isOpen = await acceptsConnections(directEndpoint(lab.node(target)));
       return {
         isActive: Status === 'exited' && ExitCode !== 0 && loggedError !== undefined && !isOpen,
         observed: `its container is ${Status} (${ExitCode}), its port is ${isOpen ? 'open' : 'closed'}, its log says ${loggedError ?? 'nothing of it'}`,

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { inspectNodeContainer } from './lab-containers.js';
 
 /** Fault: a node's container was killed. The balancer has not noticed, and still sends requests to it. */
@@ -19,7 +19,7 @@ export const nodeKilled = defineBuiltInFault({
   },
   async proveActive({ lab, target }) {
     const { Status, ExitCode } = await inspectNodeContainer(lab, target);
-    const isOpen = await listens(directEndpoint(lab.node(target)));
+    const isOpen = await acceptsConnections(directEndpoint(lab.node(target)));
     return {
       isActive: Status === 'exited' && !isOpen,
       observed: `its container is ${Status} (${ExitCode}), its port is ${isOpen ? 'open' : 'closed'}`,

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
 import { directEndpoint } from '../../faults/lab-access.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { send } from '../../send.js';
 import { inspectNodeContainer } from './lab-containers.js';
 
@@ -23,7 +23,7 @@ export const nodePaused = defineBuiltInFault({
   async proveActive({ lab, target }) {
     const { Paused } = await inspectNodeContainer(lab, target);
     const endpoint = directEndpoint(lab.node(target));
-    const isOpen = await listens(endpoint);
+    const isOpen = await acceptsConnections(endpoint);
     const outcome = await send(`http://${endpoint.host}:${endpoint.port}/`, { timeoutMs: TIMEOUT_MS }).then(
       ({ status }) => `returns ${status}`,
       () => 'does not respond',

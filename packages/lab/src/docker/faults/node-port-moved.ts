@@ -1,6 +1,6 @@
 import { defineBuiltInFault } from '../../faults/built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { NODE_PORT } from '../docker-node.js';
 import { nodeContainerControls } from './lab-containers.js';
 
@@ -40,8 +40,8 @@ export const nodePortMoved = defineBuiltInFault<number>({
   async proveActive({ lab, target }, oldPort) {
     const newPort = nodeContainerControls(lab, target).container().published(NODE_PORT);
     const [isOldPortOpen, isNewPortOpen] = await Promise.all([
-      oldPort === undefined ? false : listens({ host: '127.0.0.1', port: oldPort }),
-      listens({ host: '127.0.0.1', port: newPort }),
+      oldPort === undefined ? false : acceptsConnections({ host: '127.0.0.1', port: oldPort }),
+      acceptsConnections({ host: '127.0.0.1', port: newPort }),
     ]);
     const hasMoved = oldPort !== undefined && newPort !== oldPort;
     return {

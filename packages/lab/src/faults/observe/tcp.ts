@@ -19,6 +19,6 @@ export function probeTcpPort({ host, port }: Endpoint, timeoutMs = 2000): Promis
 }
 
 /** Returns whether the port accepts connections. */
-export async function listens(endpoint: Endpoint): Promise<boolean> {
+export async function acceptsConnections(endpoint: Endpoint): Promise<boolean> {
   return (await probeTcpPort(endpoint)) === 'open';
 }

@@ -1,7 +1,7 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
-import { listens } from '../../faults/observe/tcp.js';
+import { acceptsConnections } from '../../faults/observe/tcp.js';
 import { startChild } from '../../process/child.js';
 import { type ProgramName, programPath } from '../programs.js';
 import type { VariationContext } from '../variation.js';
@@ -65,7 +65,7 @@ export async function startProxy({ lab, onRevert }: VariationContext, config: Pr
       env: { PATH: process.env['PATH'], HOME: folder },
       cwd: folder,
       warden,
-      ready: () => config.isReady?.(instance) ?? listens({ host: LOOPBACK, port }),
+      ready: () => config.isReady?.(instance) ?? acceptsConnections({ host: LOOPBACK, port }),
       readyTimeoutMs: READY_TIMEOUT_MS,
     });
   let child = await start();

@@ -12,7 +12,8 @@ const PAGE_SIZE = 100;
 const MAX_UNFILTERED_PAGES = 3;
 
 /** Returns the ServiceError that our `fetch` threw, which Octokit wraps in an error of its own. Other errors are returned unchanged. */
-export const unwrapped = (error: unknown): unknown => (error instanceof Error && error.cause instanceof ServiceError ? error.cause : error);
+export const unwrapOctokitError = (error: unknown): unknown =>
+  error instanceof Error && error.cause instanceof ServiceError ? error.cause : error;
 
 /** Returns a client for the issues of a GitHub repository. It fetches each list of issues only once. */
 export function issuesOf({ repository, token, api }: Github, context: SendContext) {
@@ -36,7 +37,7 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
     try {
       return (await send('GET /user')).data.login;
     } catch (error) {
-      const cause = unwrapped(error);
+      const cause = unwrapOctokitError(error);
       if (cause instanceof ServiceError && !cause.failure.isTemporary) return undefined;
       throw error;
     }

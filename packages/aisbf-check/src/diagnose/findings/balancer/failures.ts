@@ -16,7 +16,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { oncePer } from '../../../model/once.js';
 import { comparisonOf, evenWaitFacts } from '../../describe/balancer-text.js';
 import { fact, listed, resultCodes } from '../../describe/fact-text.js';
-import { errorsInTheirWords } from '../../describe/in-their-words.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { scopeFacts } from '../../describe/scope-text.js';
 import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
 import { balancerTraffic, isBalancerReach, isBalancerReads, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
@@ -105,7 +105,7 @@ export const balancerFails = {
     },
     facts: (match) => [
       fact`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
-      ...errorsInTheirWords(match.view, match.failures),
+      ...errorResponseFacts(match.view, match.failures),
       ...evenWaitFacts(errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(scopeOfFailingChats(match)),
       ...match.cases.filter(isBalancerReads).flatMap(comparisonOf),

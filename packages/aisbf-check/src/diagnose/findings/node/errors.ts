@@ -2,8 +2,8 @@ import { directChatsOn, failed, isChat, isOfCheck, passed, text } from '../../..
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { distinctValues, fact, factIf, listed, nodeNames, resultCodes } from '../../describe/fact-text.js';
 import { probeHealthOften } from '../../describe/follow-up.js';
-import { errorsInTheirWords } from '../../describe/in-their-words.js';
-import { inFull } from '../../describe/suspect-names.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
+import { joinAllNames } from '../../describe/suspect-names.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { withoutPeers } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
@@ -71,7 +71,7 @@ export const nodeUnhealthy = {
       const failing = cases.filter(failed);
       return [
         fact`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
-        ...errorsInTheirWords(view, failing),
+        ...errorResponseFacts(view, failing),
       ];
     },
     next: requestHealth,
@@ -110,7 +110,7 @@ export const nodeCompletionsFail = {
       const failing = cases.filter(failed);
       return [
         fact`no completion through ${nodeNames(failing)} succeeded (${resultCodes(failing)})`,
-        ...errorsInTheirWords(view, failing),
+        ...errorResponseFacts(view, failing),
         fact`it fails over ${listed(failures, providerOf)}, which other nodes reach`,
       ];
     },
@@ -151,8 +151,8 @@ export const nodeListingFails = {
     facts(match) {
       const paths = requestPaths(match);
       return [
-        factIf(paths.length > 0, `requests for ${inFull(paths)} fail; no other test case fails there`),
-        ...errorsInTheirWords(match.view, match.failures),
+        factIf(paths.length > 0, `requests for ${joinAllNames(paths)} fail; no other test case fails there`),
+        ...errorResponseFacts(match.view, match.failures),
       ];
     },
   },

@@ -4,7 +4,7 @@ import type { PatternName } from '../../../model/pattern-name.js';
 import { sourcesIn } from '../../../patterns/sources.js';
 import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../describe/fact-text.js';
 import { probeTokenOften } from '../../describe/follow-up.js';
-import { errorsInTheirWords } from '../../describe/in-their-words.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { isUnknownToken } from '../../facts/case-kinds.js';
 import { seriesIn } from '../../facts/failure-patterns.js';
 import { isServerError } from '../../facts/look-ups.js';
@@ -188,7 +188,7 @@ export const nodeWorkersDiffer = {
       facts: (match) => [
         ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
         // Quotes the error messages.
-        ...errorsInTheirWords(match.view, match.cases.filter(failed)),
+        ...errorResponseFacts(match.view, match.cases.filter(failed)),
       ],
       firstCheck: 'Read the log of {suspects} at one of these errors.',
       likely: [

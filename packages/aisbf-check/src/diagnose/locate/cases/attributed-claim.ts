@@ -3,10 +3,10 @@ import { failed, failsWith, isChat, passed, text, unique } from '../../../judge/
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { describeAlternatives } from '../../describe/alternatives-text.js';
-import { whereOf } from '../../describe/counts-sentence.js';
-import { errorsInTheirWords } from '../../describe/in-their-words.js';
+import { suspectsLocationPhrase } from '../../describe/counts-sentence.js';
 import type { NamedFinding } from '../../describe/named-finding.js';
-import { briefly } from '../../describe/suspect-names.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
+import { joinNamesShort } from '../../describe/suspect-names.js';
 import { isBareServerError } from '../../facts/error-classes.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { countedFactors } from '../../facts/factors.js';
@@ -27,7 +27,7 @@ function formatSuspects(suspects: readonly Suspect[]): string {
   const parts = factorsOf(suspects).map((factor) => {
     const levels = suspects.filter((suspect) => suspect.factor === factor).map(({ level }) => level);
     // Shortens a long list to "a and 3 others".
-    const names = briefly(levels);
+    const names = joinNamesShort(levels);
     // The name of an entry, `balancer`, needs no noun before it.
     if (factor === 'entry') return names;
     const noun = levels.length > 1 ? `${factor}s` : factor;
@@ -69,7 +69,7 @@ function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
 function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
   const isPair = factorsOf(culprits).length > 1;
   // A phrase such as "on aisbf-3 as admin".
-  const pair = whereOf(culprits);
+  const pair = suspectsLocationPhrase(culprits);
   const [firstRival] = rivals;
   if (firstRival === undefined)
     return isPair
@@ -187,7 +187,7 @@ export function attributedClaim(view: RunView, located: Attribution): Claim {
       describeCodes(attribution),
       ...definiteReasonsOf(attribution),
       // Quotes the error messages of the failed responses.
-      ...errorsInTheirWords(view, attribution.cells),
+      ...errorResponseFacts(view, attribution.cells),
       ...describeRepeats(attribution),
       ...describeDoubtful(attribution),
     ],

@@ -1,5 +1,5 @@
+import { meetsResponseCondition } from '../../../checks/core/response-condition.js';
 import { pauseAfter } from '../../../checks/core/retries.js';
-import { shows } from '../../../checks/core/sight.js';
 import type { ConvergenceResponse, Outcome, Watched } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../../../model/probe-request.js';
@@ -112,11 +112,11 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
     const attempt = await sendPoll(session, request);
     const cameMs = session.now() - changedMs;
     const sentMs = attempt.fromMs - changedMs;
-    const isShown = shows(request, attempt.outcome, newState);
+    const isShown = meetsResponseCondition(request, attempt.outcome, newState);
     return {
       result: { attempt, count, sentMs, cameMs, isShown },
       // Polling continues only while there is time and the response still shows the old state.
-      isFinal: isShown || sentMs >= withinMs || !shows(request, attempt.outcome, oldState),
+      isFinal: isShown || sentMs >= withinMs || !meetsResponseCondition(request, attempt.outcome, oldState),
       pauseMs: Math.min(pauseAfter(count), Math.max(1, withinMs - cameMs)),
     };
   });

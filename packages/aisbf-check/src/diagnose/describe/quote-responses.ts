@@ -11,7 +11,7 @@ const WITHOUT_TEXT = {
 } as const;
 
 /** Quotes the most frequent of these responses: `7 x HTTP 502 "502 Bad Gateway" (server: nginx)`. */
-export function inTheirWords(exchanges: readonly Responded[]): string {
+export function quoteResponses(exchanges: readonly Responded[]): string {
   const response = mostFrequentResponse(exchanges);
   if (response === undefined) return '';
   const { count, status, body, quotation, server } = response;
@@ -25,7 +25,7 @@ export function inTheirWords(exchanges: readonly Responded[]): string {
 }
 
 /** Returns a line of evidence that quotes the error responses of these test cases. The list is empty if they got no such response. */
-export function errorsInTheirWords(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
+export function errorResponseFacts(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
   const errors = errorResponsesOf(view, cases);
-  return errors.length === 0 ? [] : [`responses: ${inTheirWords(errors)}`];
+  return errors.length === 0 ? [] : [`responses: ${quoteResponses(errors)}`];
 }

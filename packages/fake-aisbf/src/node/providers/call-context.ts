@@ -3,7 +3,7 @@ import type { FakeNode } from '../node.js';
 import type { ProviderState } from '../provider-state.js';
 
 /** The context that the Ollama and SDK clients need to call one provider. */
-export interface ProviderParts {
+export interface ProviderCallContext {
   readonly node: FakeNode;
   readonly id: string;
   readonly config: ProviderConfig;

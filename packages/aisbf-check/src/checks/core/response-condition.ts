@@ -24,7 +24,7 @@ function matchesListing(view: ResponseView, condition: ResponseCondition): boole
  * Returns true if a polled response meets the condition that the poll waits for: a rejection, SQL rows, or an item in a JSON list.
  * An unrelated response, such as an error page, shows neither the presence nor the absence of an item.
  */
-export function shows(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
+export function meetsResponseCondition(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
   if (outcome.kind !== 'answered') return false;
   if (condition.kind === 'refusal') return readResponse(request, outcome).refusal === condition.refusal;
   const response = outcome.answer;
