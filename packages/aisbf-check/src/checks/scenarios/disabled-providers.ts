@@ -12,7 +12,7 @@ import type { Members } from './members.js';
 
 // Finds out why AISBF has disabled a provider. Each `yield*` sends probes (requests to the cluster) and waits for their responses.
 
-/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (section D4 of docs/internals/aisbf). */
+/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
 export interface DisabledProvider {
   /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
