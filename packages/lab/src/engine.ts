@@ -13,10 +13,11 @@ export interface StoreServer {
 
 /** Describes the lab that an engine should start. */
 export interface LabPlan {
+  /** The cluster's nodes, identities, providers and routes. */
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly nodeKind: NodeKind;
-  /** The response header in which the balancer names the upstream. By default it sends none. */
+  /** The response header in which the balancer names the node that responded. By default the balancer sends no such header. */
   readonly upstreamHeader?: string;
   readonly containers?: ContainerChoices;
   readonly mysql?: StoreServer;
@@ -27,7 +28,7 @@ export interface LabPlan {
 
 /** A lab whose stores, proxies, providers and balancer are running. The caller starts its nodes after preparing the faults. */
 export interface RunningLab extends Lab {
-  /** Registers the faults that the lab starts with. */
+  /** Records the faults that the lab starts with. The caller injects them. */
   place(faults: readonly TargetedFault[]): void;
 }
 

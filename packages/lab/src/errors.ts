@@ -1,11 +1,13 @@
 /** The user's request is invalid: for example, it names an unknown fault or a target that the fault cannot have. */
 export class LabUsageError extends Error {
   override readonly name = 'LabUsageError';
+  /** `EX_USAGE` of sysexits.h. */
   readonly exitCode = 64;
 }
 
 /** The lab failed to start, or one of its faults did not take effect. */
 export class LabNotStarted extends Error {
   override readonly name = 'LabNotStarted';
+  /** `EX_SOFTWARE` of sysexits.h. */
   readonly exitCode = 70;
 }

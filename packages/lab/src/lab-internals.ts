@@ -13,13 +13,13 @@ export interface LabInternals {
   readonly secrets: LabSecrets;
   /** The watchdog, which kills the processes that a fault starts when the lab stops. Its `dir` is the lab's temporary folder. */
   readonly warden: Warden;
-  /** The SQL that creates the tables which nodes of this kind need. */
+  /** The SQL that creates the tables which this lab's nodes need. */
   readonly tables: string;
   /** Starts an empty database server that the node can reach. */
   secondMysql(node: LabNode, name: string): Promise<SecondMysql>;
   /** The containers and networks. Only the docker engine has them. */
   readonly docker?: DockerHandles;
-  /** The cluster file as data. Faults edit it to change the addresses and credentials that clients use. */
+  /** The file that describes this cluster to aisbf-check, as data. Faults edit it to change addresses and credentials. */
   readonly cluster: Edits<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;

@@ -2,8 +2,11 @@ import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { FaultId } from './faults/fault-list.js';
 import type { LabSpec } from './spec/spec.js';
 
+/** Whether a lab runs as local processes (`native`) or in containers. */
 export type EngineName = 'native' | 'docker';
+/** Whether the nodes are this project's imitation of AISBF or released AISBF (`real`). */
 export type NodeKindName = 'fake' | 'real';
+/** Whether the nodes behave as AISBF was released (`aisbf-0.99`) or as it is documented (`playbook`). */
 export type LabContract = 'aisbf-0.99' | 'playbook';
 
 /** A fault and its target, as in `--fault ID[:TARGET]`. */
@@ -22,19 +25,24 @@ export interface ContainerChoices {
   readonly balancer?: 'nginx' | 'haproxy';
   /** The image of the nodes: `node` (Node.js) for fake nodes, `aisbf` (Python) for released ones. The default follows `nodeKind`. */
   readonly node?: 'node' | 'aisbf';
-  /** An image for each role. It overrides the variable `AISBF_CHECK_IMAGE_<ROLE>` and the default. */
+  /** The image to use for each program. It overrides the default and variables such as `AISBF_CHECK_IMAGE_MYSQL`. */
   readonly images?: Readonly<Partial<Record<'mysql' | 'mariadb' | 'redis' | 'valkey' | 'nginx' | 'haproxy' | 'node' | 'aisbf', string>>>;
 }
 
-/** A component that the lab runs but can omit from its cluster file. */
+/**
+ * A component that the lab runs but can omit from its cluster file, which describes the cluster to aisbf-check.
+ * `entry` is the load balancer, and `neighbours` is the staging environment.
+ */
 export type Undeclared = 'entry' | 'mysql' | 'redis' | 'neighbours';
 
 /** A custom cluster to run instead of the default one. */
 export interface LabShape {
+  /** The cluster's nodes, identities, providers and routes. */
   readonly spec: LabSpec;
   readonly undeclared?: readonly Undeclared[];
 }
 
+/** The options of `startLab`. */
 export interface LabOptions {
   /** A custom cluster. By default the lab runs the cluster of `docs/faults.md`, with the given `nodes`, `contract` and `release`. */
   readonly shape?: LabShape;
@@ -52,17 +60,17 @@ export interface LabOptions {
   readonly release?: string;
   /** Patches, in memory, a release that cannot connect to MySQL. By default the release runs as shipped. */
   readonly repair?: boolean;
-  /** Keeps only the identities with these ids, and drops the routes that none of them uses. By default all are kept. */
+  /** Keeps only the identities (callers) with these ids, and drops the routes that none of them uses. By default all are kept. */
   readonly identities?: readonly string[];
-  /** Keeps only the routes with these ids. By default all are kept. */
+  /** Keeps only the routes (models that clients request) with these ids. By default all are kept. */
   readonly routes?: readonly string[];
-  /** Faults that are in force from the start, as `ID` or `ID:TARGET`. `lab.inject` adds faults later, and checks their ids at compile time. */
+  /** Faults that are active from the start, as `ID` or `ID:TARGET`. To add a fault later, use `lab.inject`. */
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
   /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
   /**
-   * A healthy deviation from the default cluster (`docs/variations.md`). A seed picks its values at random. Without a seed, each value
-   * is the middle of its range.
+   * The id of a change that makes the cluster unusual but leaves it healthy (`docs/variations.md`). Some variations have numeric
+   * parameters. A seed picks those at random; without a seed, each is the middle of its range.
    */
   readonly variation?: string | { readonly id: string; readonly seed: number };
   /** Set it to false for a balancer that does not name the upstream in a response header. */

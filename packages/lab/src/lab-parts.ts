@@ -10,12 +10,13 @@ import type { Mariadb } from './stores/mariadb.js';
 
 /** An AISBF node of the lab, with its files, its process and its network links. */
 export interface LabNode {
+  /** The node's id, name, environment and source address. */
   readonly spec: SpecNode;
   /** The node's home directory. */
   readonly home: string;
   /** The address on which the node itself listens. It bypasses every proxy. */
   readonly own: Endpoint;
-  /** The node's URL in the cluster file. It leads through `wires.client`. */
+  /** The URL at which aisbf-check calls the node. It points to the TCP proxy `wires.client`. */
   readonly url: string;
   /** A TCP proxy for each of the node's links. Faults use them to delay or break one link. */
   readonly wires: {
@@ -36,6 +37,7 @@ export interface LabNode {
   running(): boolean;
   /** Suspends the process until {@link thaw} is called. */
   freeze(): void | Promise<void>;
+  /** Resumes a process that {@link freeze} has suspended. */
   thaw(): void | Promise<void>;
   /** Returns the last lines of the node's log. */
   log(): string;
@@ -59,17 +61,17 @@ export interface NodeWorker {
 export interface LabBalancer {
   /** The base URL, without a trailing slash. */
   readonly url: string;
-  /** The list of upstreams. An edit takes effect at once. */
+  /** The nodes that receive traffic. An edit takes effect at once. */
   readonly upstreams: Edits<readonly BalancerUpstream[]>;
-  /** Removes this header from every request. Pass `false` to keep it again. */
+  /** Removes this header from every request. With `on` set to false, the header is forwarded again. */
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
   /** Installs a middleware that sees every request first, or removes it with `undefined`. Only the native engine supports it. */
   interpose(hop: Hop | undefined): void;
   /**
-   * Starts health checks of this path, or stops them with `undefined`. They carry no token, and a node that fails them gets no traffic.
-   * Only the native engine supports it.
+   * Starts health checks of this path, or stops them with `undefined`. The checks carry no token, and a failing node gets no traffic.
+   * Only the native engine (local processes) supports health checks.
    */
   checkHealth(path: string | undefined): Promise<void>;
 }

@@ -14,17 +14,21 @@ import type { Upstreams } from './upstreams/start-upstreams.js';
 
 /** The result of testing whether a fault has taken effect. */
 export interface Proof {
+  /** Whether the fault is active. */
   readonly inForce: boolean;
   /** A description of what was observed from outside. */
   readonly seen: string;
 }
 
-/** The finding that a fault should cause. Only tests and the score read it; the checker never does. */
+/** The finding that a fault should cause. Tests and `aisbf-check score` compare a diagnosis with it; the diagnosis never reads it. */
 export interface Expected {
+  /** What clients notice of the fault. */
   readonly symptom: string | null;
+  /** The part of the system that is at fault, such as `database`. */
   readonly layer: string;
   /** The suspects, each as a kind (`factor`, such as `node`) and an id (`level`, such as `aisbf-2`). */
   readonly culprits: readonly { readonly factor: string; readonly level: string }[];
+  /** The kind of repair that is needed, such as `infrastructure`. */
   readonly fix: string;
   readonly exitCode: 0 | 1;
 }
@@ -34,7 +38,7 @@ export interface TargetOptions {
   readonly on?: string | undefined;
 }
 
-/** A fault that is in force. `await using` reverts it at the end of the block. */
+/** An active fault. `await using` reverts it at the end of the block. */
 export interface InjectedFault extends AsyncDisposable {
   readonly id: string;
   /** The target, or null for a fault that takes none. */
@@ -46,21 +50,22 @@ export interface InjectedFault extends AsyncDisposable {
 /** A running AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. `await using` stops it. */
 export interface Lab extends DeprecatedNames, AsyncDisposable {
   /**
-   * Injects a fault, and resolves once it is proven to be in force. Cached responses are deleted first, because they would hide it.
+   * Injects a fault, and resolves once it is proven to be active. Cached responses are deleted first, because they would hide it.
    *
    * ```ts
    * const fault = await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
    * await fault.revert();
    * ```
    * @param fault an id from `docs/faults.md`, or your own fault from `defineFault`
-   * @param options `on` names the target; the default is the last node, `alice`, `chat-default` or `alpha`, by the kind of fault
+   * @param options `on` names the target. By default it is the last node, the identity `alice`, the route `chat-default` or the
+   *   provider `alpha`, depending on what the fault applies to.
    * @throws if the fault or its target is unknown, or if this lab cannot show the fault
    */
   inject(fault: FaultId | Fault, options?: TargetOptions): Promise<InjectedFault>;
-  /** Reverts every fault that is in force, including those that the lab was started with. */
+  /** Reverts every active fault, including those that the lab was started with. */
   revert(): Promise<void>;
   /**
-   * Returns the lab to how it started: its faults, its script and provider behaviours, all nodes running, and no cached responses.
+   * Returns the lab to how it started: the initial faults and provider responses, all nodes running, and no cached responses.
    * Whatever you wrote to MySQL stays.
    */
   reset(): Promise<void>;
@@ -127,7 +132,7 @@ export interface TargetedFault {
   readonly id: string;
   /** The target's original id, even in a lab with random names. It is null for a fault that takes no target. */
   readonly place: string | null;
-  /** The values chosen for this injection, if the fault has ranges. */
+  /** The values chosen for the fault's numeric parameters, such as the length of a delay. */
   readonly drawn: Drawn;
   readonly expected: Expected;
   /** Runs the part of the injection that must happen before the affected nodes start. */

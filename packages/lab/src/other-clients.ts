@@ -11,17 +11,22 @@ const STREAMS_EVERY = 5;
 /** Further requests are dropped while a slow cluster has this many in flight. */
 const MAX_REQUESTS_IN_FLIGHT = 16;
 
+/** A caller (identity) together with a model that it may request (route). */
 interface Call {
   readonly identity: SpecIdentity;
   readonly route: SpecRoute;
 }
 
+/** Lists every pair of an identity and one of its routes. `spec` describes the lab's cluster. */
 const callsOf = ({ spec }: Lab): readonly Call[] =>
   spec.routes.flatMap((route) =>
     spec.identities.filter(({ id }) => route.identities.includes(id)).map((identity) => ({ identity, route })),
   );
 
-/** Only `kilo` providers get streams. On released nodes a stream over another type fails and disables the provider for every client. */
+/**
+ * Whether the route calls a provider of the type `kilo` directly. On released AISBF, a stream from any other type of provider fails and
+ * disables that provider for every client.
+ */
 const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
   spec.providers.some(({ id, type }) => type === 'kilo' && model.startsWith(`${id}/`));
 
@@ -33,7 +38,9 @@ function sendRequest(lab: Lab, { identity, route }: Call, nth: number): Promise<
   const path = identity.kind === 'user' ? `/api/u/${identity.username ?? ''}/chat/completions` : '/api/v1/chat/completions';
   const messages = [{ role: 'user', content: `application ${nth % DISTINCT_PROMPTS}` }];
   const stream = nth % STREAMS_EVERY === 0 && canStream(lab, route);
-  return send(`${url}${path}`, { token, json: { model: route.model.replace(':', '/'), messages, stream } });
+  // A route writes `rotation:NAME`, but the API expects `rotation/NAME`.
+  const model = route.model.replace(':', '/');
+  return send(`${url}${path}`, { token, json: { model, messages, stream } });
 }
 
 /**

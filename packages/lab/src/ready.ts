@@ -1,9 +1,13 @@
+/** Verifies that a lab's nodes are ready for tests. `lab.spec` describes the cluster, and its identities are the holders of API tokens. */
 import { canBind } from 'fake-aisbf/net';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
 
-/** Returns a path whose status shows whether a node accepts a token. Under the `playbook` contract, `/health` needs no token. */
+/**
+ * Returns a path whose status shows whether a node accepts a token.
+ * On nodes that behave as AISBF is documented (the contract `playbook`), `/health` needs no token.
+ */
 export function tokenCheckPath(lab: Lab): string {
   return lab.contract === 'playbook' ? '/version' : '/health';
 }
@@ -21,13 +25,17 @@ const CACHE_LOG_PATTERNS = [
 async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
   const log = node.log();
   const hasLocalCache = CACHE_LOG_PATTERNS.some((pattern) => {
-    const last = [...log.matchAll(pattern)].at(-1);
-    return last !== undefined && last[1] === undefined;
+    const lastMatch = [...log.matchAll(pattern)].at(-1);
+    if (lastMatch === undefined) return false;
+    const [, redisBackend] = lastMatch;
+    return redisBackend === undefined;
   });
   if (hasLocalCache) return 'it has a cache outside of Redis';
   const clients = String(await lab.redis.command('CLIENT', 'LIST'));
-  if (clients.includes(`addr=${node.spec.host}:`) || !(await canBind(node.spec.host))) return undefined;
-  return 'Redis has no connection from it';
+  if (clients.includes(`addr=${node.spec.host}:`)) return undefined;
+  // If this machine cannot bind the node's source address, Redis cannot tell which connections are the node's.
+  const isIdentifiable = await canBind(node.spec.host);
+  return isIdentifiable ? 'Redis has no connection from it' : undefined;
 }
 
 /** Returns why a node does not handle the lab's tokens as it should, or undefined if it does. */
@@ -41,8 +49,10 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
     if (globalResponse.status !== 200)
       return `the global token of ${globalIdentity.id} gets ${globalResponse.status} ${globalResponse.text}`;
   }
+  // `harness` marks the dedicated test user, who exists only in production.
   const user = lab.spec.identities.find(({ harness }) => harness === true);
-  if (user === undefined || node === lab.staging || lab.spec.authentication === false) return undefined;
+  if (user === undefined) return undefined;
+  if (node === lab.staging || lab.spec.authentication === false) return undefined;
   const userResponse = await send(checkUrl, { token: lab.token(user.id) });
   // This 403 shows that the node found the token in MySQL.
   if (userResponse.status === 403 && userResponse.text.includes('User tokens cannot access')) return undefined;
@@ -67,6 +77,10 @@ const MAX_STARTS = 3;
  * @throws if it is still not ready
  */
 export async function proveStarted(lab: Lab, node: LabNode): Promise<void> {
-  for (let starts = 1; starts < MAX_STARTS && (await findRedisProblem(node, lab)) !== undefined; starts += 1) await node.restart();
+  for (let starts = 1; starts < MAX_STARTS; starts += 1) {
+    const redisProblem = await findRedisProblem(node, lab);
+    if (redisProblem === undefined) break;
+    await node.restart();
+  }
   await proveReady(lab, node);
 }

@@ -1,3 +1,7 @@
+/**
+ * Starts a lab. Its `LabSpec` describes the cluster, its engine runs the cluster (as local processes or in containers), and its node kind
+ * is either fake or released (`real`) AISBF. A variation is an optional change that makes the cluster unusual but leaves it healthy.
+ */
 import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
@@ -24,7 +28,7 @@ import type { LabSpec } from './spec/spec.js';
 import { upstreamNames } from './upstreams/upstream-hosts.js';
 import type { PlannedVariation } from './variations/plan-variation.js';
 
-/** A released node blocks while it loads a library on its first call to a provider, and a second request waits for that. */
+/** The latency limit for released nodes. Their first call to a provider loads a library, which blocks other requests too. */
 const RELEASED_NODE_MAX_LATENCY_MS = 5000;
 
 /** Returns the description of the cluster that these options would start. */
@@ -43,10 +47,14 @@ export function specFor(
   const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrow(fullSpec, omitUndefined({ identities, routes }));
-  return options.disguise === undefined ? spec : randomizeNames(spec, options.disguise.seed);
+  const { disguise: randomNames } = options;
+  return randomNames === undefined ? spec : randomizeNames(spec, randomNames.seed);
 }
 
-/** @throws LabUsageError for a malformed rule or an unknown provider */
+/**
+ * Validates the script: the rules for what the fake providers return.
+ * @throws LabUsageError for a malformed rule or an unknown provider
+ */
 function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptRule[] {
   try {
     return parseScript(script, upstreamNames(spec));
@@ -66,12 +74,15 @@ async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readon
 
 /** Whether this release cannot connect to MySQL. Its nodes then use local files and know no user, so they cannot pass the readiness test. */
 function cannotUseMysql({ repair }: LabOptions, { contract, release }: LabSpec): boolean {
-  return repair !== true && contract === 'aisbf-0.99' && releaseLike(release, RELEASES)?.quirks.includes('mysql-unusable') === true;
+  // The bug is absent if it is patched (`repair`), or if the nodes imitate the documented behaviour instead of a release.
+  if (repair === true || contract !== 'aisbf-0.99') return false;
+  const knownBugs = releaseLike(release, RELEASES)?.quirks;
+  return knownBugs?.includes('mysql-unusable') === true;
 }
 
 /**
- * Narrows the engine down by the other options. `auto` becomes `native` for released nodes, which start slowly even without
- * containers, and `docker` if `containers` is given.
+ * Returns the engine that the options and faults need, or `auto` if any will do. `auto` becomes `docker` if `containers` is given.
+ * Otherwise it becomes `native` for released nodes, which start slowly even without containers.
  * @throws LabUsageError if a fault or an option needs another engine
  */
 function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindName, faults: readonly Fault[]): EngineName | 'auto' {
@@ -100,12 +111,12 @@ function containersFor({ containers }: LabOptions, kind: NodeKind): ContainerCho
 /** If all nodes of a large cluster started at once, each would exceed its startup timeout. */
 const MAX_CONCURRENT_STARTS = 16;
 
-/** Starts the nodes with their faults, then verifies that the unaffected nodes are ready and that each fault is in force. */
-async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], skipReadinessTest: boolean): Promise<void> {
+/** Starts the nodes with their faults, then verifies that the unaffected nodes are ready and that each fault is active. */
+async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { skipReadinessTest = false } = {}): Promise<void> {
   for (const fault of faults) await fault.prepare();
   await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
-  const touched = new Set(faults.flatMap((fault) => fault.touches));
-  const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !touched.has(spec.id));
+  const brokenNodeIds = new Set(faults.flatMap((fault) => fault.touches));
+  const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !brokenNodeIds.has(spec.id));
   await Promise.all(healthyNodes.map((node) => proveStarted(lab, node)));
   for (const fault of faults) await fault.finish();
   for (const fault of faults) await proveInForce(fault);
@@ -113,7 +124,7 @@ async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], ski
 
 /** A variation is verified on a healthy cluster, so the faults are injected after it. */
 async function startNodesWithVariation(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
-  await startNodes(lab, [], false);
+  await startNodes(lab, []);
   await variation.apply(lab);
   lab.internals.providerSettings.save();
   for (const fault of faults) await fault.inject();
@@ -144,15 +155,15 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const requestedFaults = (options.faults ?? []).map((request) => findFault(request, spec));
   const faultDefinitions = requestedFaults.map(({ fault }) => fault);
   const nodeKind = await chooseNodeKind(options, spec, faultDefinitions);
-  const chosen = containersFor(options, nodeKind);
+  const containerChoices = containersFor(options, nodeKind);
   const engineName = engineFor(options, nodeKind.name, faultDefinitions);
-  const engine = await chooseEngine(engineName, chosen);
+  const engine = await chooseEngine(engineName, containerChoices);
   const log = options.log ?? (() => undefined);
   const size = spec.nodes.length === 1 ? '1 node' : `${spec.nodes.length} nodes`;
-  log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the engine ${await engine.describe(chosen)}.`);
+  log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the engine ${await engine.describe(containerChoices)}.`);
   const startedAt = performance.now();
   const header = options.upstreamHeader === false ? {} : { upstreamHeader: UPSTREAM_HEADER };
-  const containers = chosen === undefined ? {} : { containers: chosen };
+  const containers = containerChoices === undefined ? {} : { containers: containerChoices };
   const { undeclared } = options.shape ?? {};
   const plan = {
     spec,
@@ -168,12 +179,13 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   });
   try {
     if (script.length > 0) await lab.upstreams.script(script);
+    // `lab.reset` returns the fake providers to the settings that are saved here.
     lab.internals.providerSettings.save();
     const faults = requestedFaults.map(({ fault, place: target }) => fault.on(lab, target));
+    // This only records the faults as the lab's initial ones. They are injected below.
     lab.place(faults);
-    await (variation === undefined
-      ? startNodes(lab, faults, cannotUseMysql(options, spec))
-      : startNodesWithVariation(lab, faults, variation));
+    if (variation === undefined) await startNodes(lab, faults, { skipReadinessTest: cannotUseMysql(options, spec) });
+    else await startNodesWithVariation(lab, faults, variation);
   } catch (error) {
     await lab.stop();
     throw toStartError(error);

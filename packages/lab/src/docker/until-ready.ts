@@ -4,22 +4,24 @@ import type { ReadyCheck } from './ready-when.js';
 const POLL_INTERVAL_MS = 25;
 
 /**
- * Polls until a container is ready.
- * @throws if it exits, or is not ready within `readyTimeoutMs`
+ * Polls the readiness test `ready` until it passes for a container.
+ * @param container is passed to the readiness test
+ * @param exitCode resolves when the container exits
+ * @throws if the container exits, or is not ready within `readyTimeoutMs`
  */
 export async function untilReady(
   { ready, readyTimeoutMs }: { readonly ready: ReadyCheck; readonly readyTimeoutMs: number },
-  view: Parameters<ReadyCheck>[0],
-  ended: Promise<number>,
+  container: Parameters<ReadyCheck>[0],
+  exitCode: Promise<number>,
 ): Promise<void> {
   let exitReason: string | undefined;
-  void ended.then((code) => {
+  void exitCode.then((code) => {
     exitReason = `it ended with code ${code}`;
   });
   const deadline = Date.now() + readyTimeoutMs;
   let lastError: unknown;
   for (;;) {
-    const isReady = await ready(view).catch((error: unknown) => {
+    const isReady = await ready(container).catch((error: unknown) => {
       lastError = error;
       return false;
     });

@@ -1,3 +1,4 @@
+/** Builds the content of a node's configuration files from `LabSpec`, the description of the lab's cluster. */
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
@@ -6,14 +7,16 @@ import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson }
 /** The default username of the dashboard account in the nodes' configuration files. */
 export const DASHBOARD_ACCOUNT = 'dashboard';
 
-/** The paths, addresses and secrets that go into one node's configuration. The store addresses are the node's own TCP proxies. */
+/** The paths, addresses and secrets that go into one node's configuration. */
 export interface NodeSurroundings {
   /** The folder `.aisbf` in the node's HOME. */
   readonly folder: string;
   readonly port: number;
   /** The address on which the node listens. The default is loopback. */
   readonly listen?: string;
+  /** The address of the TCP proxy through which this node reaches MySQL. */
   readonly mysql: Endpoint;
+  /** The address of the TCP proxy through which this node reaches Redis. */
   readonly redis: Endpoint;
   /** The password of the environment's MySQL account. */
   readonly mysqlPassword: string;
@@ -36,6 +39,7 @@ export function providerJson(provider: SpecProvider): ProviderJson {
   };
 }
 
+/** Returns an entry of `rotations.json`. A rotation is a model name that AISBF serves from a weighted list of providers. */
 function rotationJson(rotation: SpecRotation): RotationJson {
   return {
     model_name: rotation.id,
@@ -43,6 +47,7 @@ function rotationJson(rotation: SpecRotation): RotationJson {
   };
 }
 
+/** Returns an entry of `autoselect.json`. An autoselect is a model name for which another model picks the rotation to use. */
 function autoselectJson(autoselect: SpecAutoselect): AutoselectJson {
   return {
     model_name: autoselect.id,
@@ -53,10 +58,11 @@ function autoselectJson(autoselect: SpecAutoselect): AutoselectJson {
   };
 }
 
+/** Returns the content of `aisbf.json`, the main configuration file. */
 function aisbfJson(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): AisbfJson {
   const environment = spec.environments[node.environment];
   const redis = { redis_host: surroundings.redis.host, redis_port: surroundings.redis.port, redis_db: 0, redis_password: null };
-  const off = { mode: 'disabled' };
+  const disabled = { mode: 'disabled' };
   return {
     database: {
       type: 'mysql',
@@ -89,11 +95,11 @@ function aisbfJson(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings
       sqlite_path: `${surroundings.folder}/response_cache.db`,
     },
     feature_controls: {
-      nsfw_classification: off,
-      privacy_classification: off,
-      context_condensation: off,
+      nsfw_classification: disabled,
+      privacy_classification: disabled,
+      context_condensation: disabled,
       response_cache: { mode: 'enabled' },
-      prompt_batching: off,
+      prompt_batching: disabled,
     },
     tor: { enabled: false },
     batching: { enabled: false },

@@ -1,3 +1,7 @@
+/**
+ * Generates a lab's cluster file: the YAML file that tells aisbf-check which cluster to test. The input is `LabSpec`, the description of
+ * the lab's cluster. The file refers to secrets as `${NAME}` variables.
+ */
 import { stringify } from 'yaml';
 import type { Undeclared } from '../lab-options.js';
 import type { Endpoint } from '../net/endpoint.js';
@@ -10,8 +14,10 @@ import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
 export interface ClusterDocument {
   readonly name: string;
   readonly environment: string;
+  /** The behaviour to expect of the nodes: as released (`aisbf-0.99`) or as documented (`playbook`). */
   readonly contract: string;
   readonly release?: string;
+  /** The load balancer. */
   readonly entry: {
     readonly url: string;
     readonly upstreamHeader?: string;
@@ -28,6 +34,7 @@ export interface ClusterDocument {
     readonly workers?: number;
     readonly tls?: { readonly ca: string };
   }[];
+  /** The credentials with which aisbf-check calls the cluster. */
   readonly identities: readonly (ClusterIdentity | ClusterAccount)[];
   readonly mysql: { readonly url: string; readonly writeUrl: string; readonly nodesAccount: string };
   readonly redis: {
@@ -37,6 +44,7 @@ export interface ClusterDocument {
     readonly maxTtlSeconds: number;
     readonly responseCache?: boolean;
   };
+  /** Other environments that share the same Redis. `probe` says how to send a chat request to such an environment. */
   readonly neighbours: readonly {
     readonly name: string;
     readonly cachePrefix: string;
@@ -56,16 +64,21 @@ export interface ClusterDocument {
     /** A `maxLatencyMs` of `Infinity` is omitted from the file. */
     readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
   }[];
+  /** How soon a change in the database must reach every node, and whether that may be tested in production. */
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
+  /** The side effects that checks may have: `spends` (provider tokens) and `mutates` (stored data). */
   readonly allow: readonly string[];
 }
 
+/** An API token, which is either global or belongs to a user. */
 export interface ClusterIdentity {
   readonly id: string;
   readonly kind: 'global' | 'user';
   readonly username?: string;
+  /** The interfaces for which the token is valid. */
   readonly scope?: 'api' | 'mcp' | 'both';
   readonly role?: 'user' | 'admin';
+  /** Marks the dedicated test user, whose rows aisbf-check may write. */
   readonly harness?: boolean;
   readonly token: string;
 }
@@ -80,7 +93,9 @@ export interface ClusterAccount {
 
 /** The addresses of a running lab, as its clients see them. */
 export interface LabAddresses {
+  /** The balancer's URL. */
   readonly entry: string;
+  /** The response header in which the balancer names the node that responded. */
   readonly upstreamHeader?: string;
   /** The URL of each node by its id, including the staging node. */
   readonly nodes: Readonly<Record<string, string>>;
@@ -116,14 +131,14 @@ function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
   };
 }
 
-const accountVariable = (identity: SpecIdentity): string => variableName('PASSWORD', identity.name);
+const passwordVariable = (identity: SpecIdentity): string => variableName('PASSWORD', identity.name);
 
 /** Returns the dashboard login of the dedicated test user. */
 const userAccount = (identity: SpecIdentity): ClusterAccount => ({
   id: `${identity.name}-dashboard`,
   kind: 'dashboard',
   username: identity.username ?? '',
-  password: `\${${accountVariable(identity)}}`,
+  password: `\${${passwordVariable(identity)}}`,
 });
 
 const isTestUser = ({ harness }: SpecIdentity): boolean => harness === true;
@@ -136,6 +151,7 @@ export const nodeAccount = (spec: LabSpec): ClusterAccount => ({
   password: `\${AISBF_DASHBOARD_PASSWORD}`,
 });
 
+/** Sorts the items by the position of their ids in `order`. Without `order` they stay as they are. */
 function inOrder<T extends { readonly id: string }>(items: readonly T[], order: readonly string[] | undefined): readonly T[] {
   if (order === undefined) return items;
   return [...items].sort((left, right) => order.indexOf(left.id) - order.indexOf(right.id));
@@ -211,7 +227,7 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
     ),
     AISBF_DASHBOARD_PASSWORD: secrets.dashboard,
     // A user's dashboard password is their token (see seed-sql.ts).
-    ...Object.fromEntries(spec.identities.filter(isTestUser).map((user) => [accountVariable(user), tokenOf(secrets, user.id)])),
+    ...Object.fromEntries(spec.identities.filter(isTestUser).map((user) => [passwordVariable(user), tokenOf(secrets, user.id)])),
     AISBF_MYSQL_URL: mysql(READER, secrets.reader),
     AISBF_MYSQL_WRITE_URL: mysql(WRITER, secrets.writer),
     AISBF_MYSQL_NODES_URL: mysql(production.account, secrets.nodes.production),
@@ -221,6 +237,8 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
 
 /** Renders the cluster file as YAML, without the `undeclared` components. */
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
-  const declared = Object.fromEntries(Object.entries(document).filter(([part]) => !undeclared.some((one) => one === part)));
+  const omittedKeys: readonly string[] = undeclared;
+  const declared = Object.fromEntries(Object.entries(document).filter(([key]) => !omittedKeys.includes(key)));
+  // Infinity means "no limit", which the file expresses by omitting the key.
   return stringify(declared, (_key, value: unknown) => (value === Number.POSITIVE_INFINITY ? undefined : value));
 }

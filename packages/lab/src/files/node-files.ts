@@ -16,6 +16,7 @@ export interface RedisSettings {
   readonly redis_key_prefix: string;
 }
 
+/** The content of `aisbf.json`, the main configuration file. */
 export interface AisbfJson {
   readonly server: { readonly host: string; readonly port: number; readonly protocol: 'http' };
   readonly auth: { readonly enabled: boolean; readonly tokens: readonly string[] };
@@ -32,6 +33,7 @@ export interface AisbfJson {
   readonly [section: string]: unknown;
 }
 
+/** An entry of `providers.json`. */
 export interface ProviderJson {
   readonly id: string;
   readonly name: string;
@@ -45,6 +47,7 @@ export interface ProviderJson {
   readonly models: readonly { readonly name: string }[];
 }
 
+/** An entry of `rotations.json`. A rotation is a model name that AISBF serves from a weighted list of providers (its members). */
 export interface RotationJson {
   readonly model_name: string;
   /** Whether clients are notified when a member other than the preferred one served the request. */
@@ -55,6 +58,7 @@ export interface RotationJson {
   }[];
 }
 
+/** An entry of `autoselect.json`. An autoselect is a model name for which `selection_model` picks one of `available_models`. */
 export interface AutoselectJson {
   readonly model_name: string;
   readonly description: string;

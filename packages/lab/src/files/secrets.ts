@@ -3,7 +3,7 @@ import type { EnvironmentName, LabSpec } from '../spec/spec.js';
 
 /** The tokens and passwords of one lab. They are generated anew at each start. */
 export interface LabSecrets {
-  /** The API token of each identity by its id, including the staging identity. */
+  /** The API token of each identity (a caller of the cluster, such as `alice`) by its id, including the staging identity. */
   readonly tokens: Readonly<Record<string, string>>;
   /** A global token of the production nodes that belongs to no identity. The lab uses it for its own requests. */
   readonly own: string;
@@ -11,7 +11,7 @@ export interface LabSecrets {
   readonly nodes: Readonly<Record<EnvironmentName, string>>;
   /** The password of the read-only MySQL account. */
   readonly reader: string;
-  /** The password of the MySQL account that may write canary rows. */
+  /** The password of the MySQL account with which aisbf-check inserts and deletes its temporary test tokens. */
   readonly writer: string;
   /** The key that signs dashboard sessions. */
   readonly session: string;
@@ -27,6 +27,7 @@ function randomSecret(): string {
   return randomBytes(24).toString('hex');
 }
 
+/** Generates random secrets for the cluster that `spec` describes. */
 export function makeSecrets(spec: LabSpec): LabSecrets {
   const identities = [...spec.identities, spec.stagingIdentity];
   return {

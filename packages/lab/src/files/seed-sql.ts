@@ -1,3 +1,4 @@
+/** Generates the SQL that fills a new lab's MySQL server. `spec` describes the lab's cluster, and `tables` is the SQL for AISBF's tables. */
 import type { EnvironmentName, LabSpec, SpecIdentity } from '../spec/spec.js';
 import { providerJson } from './build-setup.js';
 import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
@@ -7,7 +8,10 @@ export function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 }
 
-/** Joins statements or scripts, each with exactly one semicolon. Empty ones (in a lab without users) are dropped, because MySQL rejects them. */
+/**
+ * Joins statements or scripts, each with exactly one semicolon. Empty parts are dropped, because MySQL rejects them.
+ * A lab without users has such a part.
+ */
 function joinStatements(...parts: readonly string[]): string {
   return parts
     .map((part) => part.trim().replace(/;$/, ''))
@@ -16,7 +20,10 @@ function joinStatements(...parts: readonly string[]): string {
     .join('');
 }
 
-/** Returns SQL that creates a schema, its tables and an account for it alone. A released node falls back to SQLite if it sees 2 schemas. */
+/**
+ * Returns SQL that creates a schema, its tables, and an account that can access only this schema.
+ * The restriction matters: a node of released AISBF falls back to SQLite if its account sees 2 schemas.
+ */
 export function schemaSeed(tables: string, schema: string, account: string, password: string): string {
   return joinStatements(
     `CREATE DATABASE ${schema}`,
@@ -30,28 +37,30 @@ export function schemaSeed(tables: string, schema: string, account: string, pass
 const usernameOf = (user: SpecIdentity): string => user.username ?? user.id;
 
 /**
- * Returns SQL that inserts a user, their token and their provider. The user has no tier, because released nodes return 500 for nearly
- * every request of a user with one.
+ * Returns SQL that inserts a user, their token and their private provider. `tier_id` stays NULL, because released AISBF returns 500 for
+ * nearly every request of a user who has an account tier.
  *
  * @param userExists whether an earlier identity has already inserted this user, with another token
  */
 function userSeed(user: SpecIdentity, id: number, token: string, userExists: boolean): string {
   const name = quoted(usernameOf(user));
-  const row = `INSERT INTO users (id, username, password_hash, role, created_by, email_verified, display_name, tier_id)
+  const insertUser = `INSERT INTO users (id, username, password_hash, role, created_by, email_verified, display_name, tier_id)
       VALUES (${id}, ${name}, SHA2(${quoted(token)}, 256), ${quoted(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
   const rows = [
-    ...(userExists ? [] : [row]),
+    ...(userExists ? [] : [insertUser]),
     `INSERT INTO user_api_tokens (user_id, token, description, scope)
       VALUES (${id}, ${quoted(token)}, 'seed', ${quoted(user.scope ?? 'both')})`,
   ];
-  if (user.own === undefined) return joinStatements(...rows);
-  const config = quoted(JSON.stringify(providerJson(user.own)));
+  const { own: privateProvider } = user;
+  if (privateProvider === undefined) return joinStatements(...rows);
+  const config = quoted(JSON.stringify(providerJson(privateProvider)));
   return joinStatements(
     ...rows,
-    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${quoted(user.own.id)}, ${config})`,
+    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${quoted(privateProvider.id)}, ${config})`,
   );
 }
 
+/** Returns the rows of the table `providers`. Only nodes that behave as AISBF is documented (the contract `playbook`) need them. */
 function providersSeed(spec: LabSpec): readonly string[] {
   if (spec.contract !== 'playbook') return [];
   return spec.providers.map(({ id, type }) => `INSERT INTO providers (name, type, enabled) VALUES (${quoted(id)}, ${quoted(type)}, 1)`);
@@ -61,8 +70,11 @@ function providersSeed(spec: LabSpec): readonly string[] {
 function rowsSeed(spec: LabSpec, secrets: LabSecrets): string {
   const users = spec.identities.filter(({ kind }) => kind === 'user');
   const seeds = users.map((user, index) => {
-    const first = users.findIndex((other) => usernameOf(other) === usernameOf(user));
-    return userSeed(user, first + 1, tokenOf(secrets, user.id), first !== index);
+    // Identities with the same username share one row of `users`, which the first of them inserts.
+    const firstIndex = users.findIndex((other) => usernameOf(other) === usernameOf(user));
+    const userId = firstIndex + 1;
+    const userExists = firstIndex !== index;
+    return userSeed(user, userId, tokenOf(secrets, user.id), userExists);
   });
   return joinStatements(...seeds, ...providersSeed(spec));
 }

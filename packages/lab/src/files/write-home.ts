@@ -2,20 +2,22 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { NodeSetup } from './node-files.js';
 
-/** The prompt files that a released node would otherwise copy from its package. */
+/** The prompt files that AISBF would copy from its Python package if they were missing. */
 const PROMPTS = ['condensation_conversational.md', 'condensation_semantic.md', 'autoselect.md', 'STUDIO_SYSTEM.md'] as const;
+
+const toJson = (value: unknown): string => JSON.stringify(value, null, 1);
 
 /** Writes a node's configuration files to `HOME/.aisbf`. It overwrites them and keeps other files, such as a SQLite database. */
 export async function writeHome(home: string, setup: NodeSetup, sessionSecret: string): Promise<void> {
   const folder = path.join(home, '.aisbf');
   await mkdir(folder, { recursive: true });
-  const files: readonly (readonly [string, string])[] = [
-    ['aisbf.json', JSON.stringify(setup.aisbf, null, 1)],
-    ['providers.json', JSON.stringify({ providers: setup.providers }, null, 1)],
-    ['rotations.json', setup.rotationsText ?? JSON.stringify({ notifyerrors: false, rotations: setup.rotations }, null, 1)],
-    ['autoselect.json', JSON.stringify(setup.autoselects, null, 1)],
-    ['session_secret.key', setup.sessionSecret ?? sessionSecret],
-    ...PROMPTS.map((name) => [name, 'lab prompt\n'] as const),
-  ];
-  await Promise.all(files.map(([name, text]) => writeFile(path.join(folder, name), text, { mode: 0o600 })));
+  const textByFileName = {
+    'aisbf.json': toJson(setup.aisbf),
+    'providers.json': toJson({ providers: setup.providers }),
+    'rotations.json': setup.rotationsText ?? toJson({ notifyerrors: false, rotations: setup.rotations }),
+    'autoselect.json': toJson(setup.autoselects),
+    'session_secret.key': setup.sessionSecret ?? sessionSecret,
+    ...Object.fromEntries(PROMPTS.map((name) => [name, 'lab prompt\n'] as const)),
+  };
+  await Promise.all(Object.entries(textByFileName).map(([name, text]) => writeFile(path.join(folder, name), text, { mode: 0o600 })));
 }

@@ -17,11 +17,15 @@ import { setUpNativeNode } from './set-up-native-node.js';
 
 const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
 
-/** MariaDB's default connection limit, and the connections that each node of a large cluster may need. */
+/** MariaDB's default connection limit. A large cluster gets a higher one. */
 const DEFAULT_MAX_CONNECTIONS = 151;
+/** The database connections that one node may need. */
 const CONNECTIONS_PER_NODE = 10;
 
-/** Starts the stores, the providers, the nodes' proxies and the balancer. */
+/**
+ * Starts MySQL, Redis, the fake providers (`upstreams`), the nodes' proxies and the balancer. The nodes themselves are started later.
+ * @param warden the watchdog that kills all processes when the lab ends
+ */
 async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const { spec, secrets, nodeKind: kind } = plan;
   const connections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
@@ -39,11 +43,11 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const shared = { spec, secrets, kind, warden, mysql: mysql.endpoint, redis: redis.endpoint, upstreams };
   const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => setUpNativeNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const nodeUpstreams = balancerUpstreams(spec, nodes, '127.0.0.1');
-  const proxy = await startBalancer({ upstreams: nodeUpstreams, ...omitUndefined({ header: plan.upstreamHeader }) });
+  const balancedNodes = balancerUpstreams(spec, nodes, '127.0.0.1');
+  const proxy = await startBalancer({ upstreams: balancedNodes, ...omitUndefined({ header: plan.upstreamHeader }) });
   const balancer = {
     url: proxy.url,
-    upstreams: createEdits<readonly BalancerUpstream[]>(nodeUpstreams, (edited) => proxy.setUpstreams(edited)),
+    upstreams: createEdits<readonly BalancerUpstream[]>(balancedNodes, (edited) => proxy.setUpstreams(edited)),
     dropRequestHeader: proxy.dropRequestHeader,
     bufferResponses: proxy.bufferResponses,
     interpose: proxy.interpose,
@@ -61,6 +65,7 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
     staging,
     balancer,
     serversToClose: [proxy],
+    // Starts an additional database server, and a TCP proxy (`wire`) through which the node reaches it.
     async secondMysql(node, name) {
       const server = await startMariadb(warden, { name });
       const wire = await startWire({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });

@@ -10,12 +10,18 @@ import type { Child } from '../process/child.js';
 import type { Warden } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 
+/** `own` is the address on which the node listens, `wires` are the TCP proxies on its links, and `egress` is its outbound HTTP proxy. */
 export interface NativeNodeOptions extends Pick<LabNode, 'home' | 'own' | 'wires' | 'egress'> {
+  /** The description of the whole cluster. */
   readonly lab: LabSpec;
+  /** The description of this node. */
   readonly spec: SpecNode;
+  /** Starts the process of a fake or a released node. */
   readonly kind: NodeKind;
-  readonly setup: Parameters<typeof writeHome>[1];
+  /** The content of the node's configuration files. */
+  readonly setup: NodeSetup;
   readonly sessionSecret: string;
+  /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
   readonly warden: Warden;
   /** Reserves the node's port, even while the node is down. */
   readonly hold: PortHold;
@@ -29,6 +35,7 @@ export function homeOf(warden: Warden, node: SpecNode): string {
 /** Creates a lab node that runs as a local process. It does not start the node. */
 export function createNativeNode(options: NativeNodeOptions): LabNode {
   const { spec, home, own, wires, egress, kind, warden } = options;
+  // Faults can edit the configuration. The edits take effect at the next start.
   const setup = createEdits(options.setup);
   let child: Child | undefined;
 
@@ -60,6 +67,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     freeze: () => child?.freeze(),
     thaw: () => child?.thaw(),
     log: () => child?.logTail() ?? '',
+    // Starts a second process of this node on another port, with a changed configuration.
     async startWorker(change) {
       const hold = await holdPort();
       const workerSetup = change(setup.current());

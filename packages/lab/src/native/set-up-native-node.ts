@@ -12,14 +12,18 @@ import type { Upstreams } from '../upstreams/start-upstreams.js';
 import { hostsOf } from '../upstreams/upstream-hosts.js';
 import { createNativeNode, homeOf } from './native-node.js';
 
-/** The components that all nodes of a native lab share. */
+/** The components that all nodes of a native lab (one that runs as local processes) share. */
 export interface NativeShared {
+  /** The description of the cluster. */
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
+  /** Starts the process of a fake or a released node. */
   readonly kind: NodeKind;
+  /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
   readonly warden: Warden;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
+  /** The fake AI providers. */
   readonly upstreams: Upstreams;
 }
 

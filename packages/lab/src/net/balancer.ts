@@ -24,11 +24,11 @@ export interface Balancer {
   readonly port: number;
   setUpstreams(upstreams: readonly BalancerUpstream[]): void;
   setHeader(name: string | undefined): void;
-  /** Removes this header from every request. Pass `false` to keep it again. */
+  /** Removes this header from every request. With `on` set to false, the header is forwarded again. */
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Installs a middleware that sees every request first, or removes it with `undefined`. */
+  /** Installs a middleware (a `Hop`) that sees every request first, or removes it with `undefined`. */
   interpose(hop: Hop | undefined): void;
   /**
    * Requests this path from every upstream now and then every second, without a token. An upstream that returns neither 2xx nor 3xx
@@ -58,10 +58,11 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
   let header = options.header;
   let requestCount = 0;
   let isBuffering = false;
+  /** The upstreams that failed their last health check. */
   let ejected: readonly BalancerUpstream[] = [];
   let healthTimer: NodeJS.Timeout | undefined;
-  /** Identifies the current series of health checks, so that late results of an earlier series are ignored. */
-  let currentSeries = {};
+  /** Increases with each call of `checkHealth`, so that late results from an earlier call are ignored. */
+  let currentGeneration = 0;
   const droppedHeaders = new Set<string>();
   let middleware: Hop | undefined;
   let listeningPort = 0;
@@ -79,28 +80,31 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     }
     if (header !== undefined) response.setHeader(header, upstream.name);
     for (const name of droppedHeaders) delete request.headers[name];
-    return forward(request, response, { to: upstream.endpoint, held: isBuffering });
+    const forwarding = { to: upstream.endpoint, held: isBuffering };
+    return forward(request, response, forwarding);
   };
   const getMiddleware = (): Hop | undefined => middleware;
-  const { port, close } = await listenOnLoopback(withHop(balance, getMiddleware, () => listeningPort));
+  const getPort = (): number => listeningPort;
+  const { port, close } = await listenOnLoopback(withHop(balance, getMiddleware, getPort));
   listeningPort = port;
 
-  async function check(path: string, series: object): Promise<void> {
+  async function runHealthChecks(path: string, generation: number): Promise<void> {
     const checked = upstreams;
     const healthy = await Promise.all(checked.map((upstream) => isHealthy(upstream, path)));
     // The health checks were stopped or restarted in the meantime.
-    if (series !== currentSeries) return;
+    if (generation !== currentGeneration) return;
     ejected = checked.filter((_upstream, index) => healthy[index] === false);
   }
 
   async function checkHealth(path: string | undefined): Promise<void> {
     clearInterval(healthTimer);
     ejected = [];
-    const series = {};
-    currentSeries = series;
+    currentGeneration += 1;
+    const generation = currentGeneration;
     if (path === undefined) return;
-    await check(path, series);
-    if (series === currentSeries) healthTimer = setInterval(() => void check(path, series), CHECK_INTERVAL_MS).unref();
+    await runHealthChecks(path, generation);
+    if (generation !== currentGeneration) return;
+    healthTimer = setInterval(() => void runHealthChecks(path, generation), CHECK_INTERVAL_MS).unref();
   }
 
   return {

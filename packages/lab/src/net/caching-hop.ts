@@ -16,7 +16,10 @@ interface CachedResponse {
   readonly body: Buffer;
 }
 
-/** A balancer middleware that caches GET responses by URL alone. It ignores tokens, so one client can receive another's response. */
+/**
+ * Creates a faulty middleware (a `Hop`) for the balancer, which caches GET responses by URL alone. It ignores tokens, so one client can
+ * receive another's response. The middleware returns true for the requests that it handles.
+ */
 export function cachingHop({ afterUses, forMs }: CachingOptions): Hop {
   const cache = new Map<string, CachedResponse>();
   const uses = new Map<string, number>();
@@ -30,6 +33,7 @@ export function cachingHop({ afterUses, forMs }: CachingOptions): Hop {
       return;
     }
     const received = await sendToBalancer(await bufferRequest(request));
+    // These 3 headers apply to one connection only, so they are not passed on.
     const { 'transfer-encoding': _chunked, connection: _connection, 'keep-alive': _keepAlive, ...headers } = received.headers;
     const body = await buffer(received);
     const status = received.statusCode ?? 502;

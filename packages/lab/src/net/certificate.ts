@@ -8,6 +8,7 @@ const DAY_MS = 86_400_000;
 const LIFETIME_DAYS = 90;
 const ALT_NAME_TYPE_IP = 7;
 
+/** A certificate and its private key, in PEM format. */
 export interface Pems {
   readonly cert: string;
   readonly key: string;

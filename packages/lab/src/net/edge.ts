@@ -10,9 +10,9 @@ export type EdgeBehaviour =
   | { readonly kind: 'limit'; readonly burst: number; readonly perSecond: number; readonly status: number }
   /** Imitates a round-robin connection pool. A connection that was idle for over `afterMs` is dead, and its next request gets 502. */
   | { readonly kind: 'stale'; readonly connections: number; readonly afterMs: number }
-  /** Returns 502 for that share of the requests. */
+  /** Returns 502 for a random `share` (0 to 1) of the requests. */
   | { readonly kind: 'fail'; readonly share: number }
-  /** Returns 504 where a response did not begin in time. */
+  /** Returns 504 if the response has not begun after `afterMs`. */
   | { readonly kind: 'give-up'; readonly afterMs: number }
   /** Ends event streams after `afterBytes`, as if they were complete. */
   | { readonly kind: 'cut'; readonly afterBytes: number }
@@ -64,11 +64,13 @@ function createRejectionFilter(behaviour: EdgeBehaviour): (request: IncomingMess
     return ({ method }) => (behaviour.method === undefined || behaviour.method === method ? behaviour.status : undefined);
   if (behaviour.kind === 'small') return ({ headers }) => (Number(headers['content-length'] ?? 0) > behaviour.maxBytes ? 413 : undefined);
   if (behaviour.kind === 'limit') {
-    let [tokens, last] = [behaviour.burst, performance.now()];
+    let tokens = behaviour.burst;
+    let refilledAt = performance.now();
     return () => {
       const now = performance.now();
-      tokens = Math.min(behaviour.burst, tokens + ((now - last) / 1000) * behaviour.perSecond);
-      last = now;
+      const elapsedSeconds = (now - refilledAt) / 1000;
+      tokens = Math.min(behaviour.burst, tokens + elapsedSeconds * behaviour.perSecond);
+      refilledAt = now;
       if (tokens < 1) return behaviour.status;
       tokens -= 1;
       return undefined;
@@ -76,15 +78,16 @@ function createRejectionFilter(behaviour: EdgeBehaviour): (request: IncomingMess
   }
   if (behaviour.kind === 'stale') {
     const lastUsedAt = new Map<number, number>();
-    let turn = 0;
+    let requestCount = 0;
     return () => {
-      const connection = turn++ % behaviour.connections;
+      const connection = requestCount++ % behaviour.connections;
       const now = performance.now();
-      const before = lastUsedAt.get(connection);
-      const isGone = before !== undefined && now - before > behaviour.afterMs;
-      if (isGone) lastUsedAt.delete(connection);
+      const previousUseAt = lastUsedAt.get(connection);
+      const isDead = previousUseAt !== undefined && now - previousUseAt > behaviour.afterMs;
+      // A dead connection is replaced by a new one, which has not been used yet.
+      if (isDead) lastUsedAt.delete(connection);
       else lastUsedAt.set(connection, now);
-      return isGone ? 502 : undefined;
+      return isDead ? 502 : undefined;
     };
   }
   if (behaviour.kind === 'fail') return () => (Math.random() < behaviour.share ? 502 : undefined);
@@ -104,6 +107,7 @@ async function forwardTruncated(received: IncomingMessage, response: ServerRespo
 }
 
 async function forwardResponse(received: IncomingMessage, response: ServerResponse, behaviour: EdgeBehaviour): Promise<void> {
+  // These 2 headers apply to one connection only, so they are not passed on.
   const { connection: _connection, 'keep-alive': _alive, ...headers } = received.headers;
   const status = received.statusCode ?? 502;
   const isStream = headers['content-type']?.startsWith('text/event-stream') === true;
@@ -128,6 +132,7 @@ function isBanned(behaviour: EdgeBehaviour, { headers }: IncomingMessage): boole
 
 /** Creates a function that returns how many milliseconds a request must wait before it is forwarded. */
 function createDelay(behaviour: EdgeBehaviour): (socket: Socket) => number {
+  // A stall takes the first `ms` of every period of `everyMs`. A request waits for the rest of the stall.
   if (behaviour.kind === 'pause') return () => Math.max(0, behaviour.ms - (performance.now() % behaviour.everyMs));
   if (behaviour.kind !== 'delay') return () => 0;
   const seenSockets = new WeakSet<Socket>();
@@ -144,7 +149,7 @@ const withoutHeader = (headers: IncomingHttpHeaders, dropped: string): IncomingH
 /** Starts a faulty proxy in front of `to`, on a free loopback port. */
 export async function startEdge(to: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
   const rejectionStatusOf = createRejectionFilter(behaviour);
-  const delay = createDelay(behaviour);
+  const delayMsFor = createDelay(behaviour);
   const forward = (request: IncomingMessage, response: ServerResponse): void => {
     const headers = behaviour.kind === 'drop' ? withoutHeader(request.headers, behaviour.header) : request.headers;
     const outgoing = send({ ...to, method: request.method, path: request.url, headers, agent: false });
@@ -174,7 +179,7 @@ export async function startEdge(to: Endpoint, behaviour: EdgeBehaviour): Promise
       // Read the whole body first. Closing earlier would break the connection and lose the response.
       return void request.resume().on('end', () => sendErrorPage(response, status));
     }
-    const ms = delay(request.socket);
+    const ms = delayMsFor(request.socket);
     if (ms === 0) return forward(request, response);
     const timer = setTimeout(() => forward(request, response), ms);
     response.on('close', () => clearTimeout(timer));

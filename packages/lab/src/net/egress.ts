@@ -22,6 +22,7 @@ export interface Egress {
   readonly url: string;
   /** Redirects a known host to another address. */
   setHost(host: string, endpoint: Endpoint): void;
+  /** Returns the TCP proxy on the link to that host. */
   wire(host: string): StartedWire;
   close(): Promise<void>;
 }
@@ -29,8 +30,8 @@ export interface Egress {
 const TUNNEL_FAILED_RESPONSE = 'HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n';
 
 /**
- * Starts a forward proxy on a free port. It handles absolute-form requests and CONNECT to port 80, and returns 502 for an unknown host.
- * If a host refuses or resets the connection, the client's connection is reset, so the node sees what it would see without a proxy.
+ * Starts a forward proxy on a free port. It handles requests for a full URL and CONNECT to port 80, and returns 502 for an unknown host.
+ * If a host refuses or resets the connection, the node's connection is reset too, as it would be without a proxy.
  * A failed CONNECT gets 502 instead, because clients reconnect forever when a connection closes before any response.
  */
 export async function startEgress(options: EgressOptions): Promise<Egress> {
@@ -71,7 +72,7 @@ export async function startEgress(options: EgressOptions): Promise<Egress> {
     setHost: (host, endpoint) => wireOf(host).retarget(endpoint),
     wire: wireOf,
     async close() {
-      // They close together, because the server waits for its tunnels, and those end only with the wires.
+      // The server and the wires close together: the server waits for its CONNECT tunnels, and those end only when the wires close.
       await Promise.all([close(), ...[...wires.values()].map((wire) => wire.close())]);
     },
   };
@@ -82,6 +83,7 @@ function parseAbsoluteUrl(url: string | undefined): URL | undefined {
   return url?.startsWith('http://') === true && URL.canParse(url) ? new URL(url) : undefined;
 }
 
+/** Answers a CONNECT request, and then pipes the data in both directions. `head` is what the client has already sent. */
 function tunnel(client: Duplex, head: Buffer, to: Endpoint): void {
   const target = connect({ ...to, noDelay: true });
   let isConnected = false;

@@ -1,3 +1,4 @@
+/** Lets a fault put a middleware (a "hop") in front of the lab's load balancer, for example to cache or duplicate requests. */
 import { randomUUID } from 'node:crypto';
 import { request as httpRequest, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
@@ -27,13 +28,13 @@ export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
  * Puts a middleware in front of the balancer's listener. Requests that the middleware sends come back to the same port with a marker
  * header, which makes them bypass it.
  */
-export function withHop(balance: RequestListener, hop: () => Hop | undefined, port: () => number): RequestListener {
+export function withHop(balance: RequestListener, getMiddleware: () => Hop | undefined, getPort: () => number): RequestListener {
   const markerHeader = `x-${randomUUID()}`;
   const sendToBalancer: SendOn = ({ method, url, headers, body }) =>
     new Promise((resolve, reject) => {
       const { 'transfer-encoding': _chunked, ...others } = headers;
       const length = body.length > 0 ? { 'content-length': String(body.length) } : {};
-      const to = { host: LOOPBACK, port: port(), method, path: url, agent: false };
+      const to = { host: LOOPBACK, port: getPort(), method, path: url, agent: false };
       httpRequest({ ...to, headers: { ...others, ...length, [markerHeader]: '1' } }, resolve)
         .on('error', reject)
         .end(body);
@@ -41,7 +42,8 @@ export function withHop(balance: RequestListener, hop: () => Hop | undefined, po
   return (request, response) => {
     const isMarked = request.headers[markerHeader] !== undefined;
     delete request.headers[markerHeader];
-    if (!isMarked && hop()?.(request, response, sendToBalancer) === true) return;
-    balance(request, response);
+    const middleware = isMarked ? undefined : getMiddleware();
+    const isHandled = middleware?.(request, response, sendToBalancer) === true;
+    if (!isHandled) balance(request, response);
   };
 }

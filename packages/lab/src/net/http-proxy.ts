@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { createProxyServer } from 'httpxy';
 import type { Endpoint } from './endpoint.js';
 
+/** Where and how one request is forwarded. */
 export interface Forwarding {
   readonly to: Endpoint;
   /** Whether the response is buffered until it is complete. */
@@ -23,20 +24,23 @@ export function makeForward(onFailure: (response: ServerResponse, error: Error) 
 
   proxy.on('proxyRes', (received, _request, response) => {
     // The upstream connection closes after each request, but the client's should stay open.
+    // Headers that are already set on the client's response are removed too, so that the upstream cannot overwrite them.
     for (const name of ['connection', 'keep-alive', ...response.getHeaderNames()]) delete received.headers[name];
     if (bufferedResponses.has(response)) void forwardBuffered(received, response);
   });
   proxy.on('error', (error, _request, response) => {
-    if (response === undefined || !('writeHead' in response) || response.destroyed) return;
+    const isHttpResponse = response !== undefined && 'writeHead' in response;
+    if (!isHttpResponse || response.destroyed) return;
     if (response.headersSent) response.destroy();
     else onFailure(response, error);
   });
 
   return (request, response, forwarding) => {
-    if (forwarding.held === true) bufferedResponses.add(response);
+    const shouldBuffer = forwarding.held === true;
+    if (shouldBuffer) bufferedResponses.add(response);
     const { host, port } = forwarding.to;
-    // A rejection only repeats the 'error' event.
-    proxy.web(request, response, { target: `http://${host}:${port}`, selfHandleResponse: forwarding.held === true }).catch(() => undefined);
+    // A rejection is ignored, because the 'error' handler above receives the same error.
+    proxy.web(request, response, { target: `http://${host}:${port}`, selfHandleResponse: shouldBuffer }).catch(() => undefined);
   };
 }
 

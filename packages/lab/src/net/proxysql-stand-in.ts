@@ -1,9 +1,17 @@
+/**
+ * Imitates one behaviour of ProxySQL, a proxy for MySQL. ProxySQL sends writes to one group of servers (a "hostgroup") and `SELECT` to
+ * another. Some `SET` statements lock a connection to the writers, and a later `SELECT` on that connection then fails.
+ */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import type { Endpoint } from './endpoint.js';
 
-const HEADER_BYTES = 4;
+/** A MySQL packet begins with the length of its payload (3 bytes) and a sequence number (1 byte). */
+const LENGTH_BYTES = 3;
+const HEADER_BYTES = LENGTH_BYTES + 1;
+/** The first byte of the payload of a query, and of an error. */
 const COM_QUERY = 0x03;
+const ERROR_MARKER = 0xff;
 
 /** The error numbers and messages come from https://proxysql.com/documentation/error-codes */
 export const LOCKED_TO_HOSTGROUP = 9006;
@@ -11,32 +19,45 @@ const LOCKED_MESSAGE = 'ProxySQL Error: connection is locked to hostgroup 10 but
 const CONNECT_TIMEOUT = 9001;
 const NO_SERVER_MESSAGE = 'Max connect timeout reached while reaching hostgroup 10 after 10000ms';
 
-/** The variables that ProxySQL tracks. Any other `SET` locks the connection to the writers: see https://github.com/sysown/proxysql/issues/3940. */
+/** A `SET` of a variable that ProxySQL tracks. Any other `SET` locks the connection: https://github.com/sysown/proxysql/issues/3940 */
 const TRACKED_SET = /^SET (SESSION |@@session\.)?(NAMES|autocommit|sql_mode|time_zone|TRANSACTION)\b[^,]*$/i;
 
-function errorPacket(number: number, state: string, message: string): Buffer {
-  const packet = Buffer.concat([Buffer.from([0, 0, 0, 1, 0xff, 0, 0]), Buffer.from(`#${state}${message}`)]);
-  packet.writeUIntLE(packet.length - HEADER_BYTES, 0, 3);
-  packet.writeUInt16LE(number, HEADER_BYTES + 1);
-  return packet;
+/** A `SELECT` that ProxySQL sends to the readers: any without `FOR UPDATE`. */
+const READ_ONLY_SELECT = /^SELECT (?!.*FOR UPDATE$)/is;
+
+/** Builds the MySQL packet that answers a query with an error. */
+function errorPacket(errorNumber: number, sqlState: string, message: string): Buffer {
+  const errorNumberBytes = Buffer.alloc(2);
+  errorNumberBytes.writeUInt16LE(errorNumber);
+  const payload = Buffer.concat([Buffer.from([ERROR_MARKER]), errorNumberBytes, Buffer.from(`#${sqlState}${message}`)]);
+  const lengthBytes = Buffer.alloc(LENGTH_BYTES);
+  lengthBytes.writeUIntLE(payload.length, 0, LENGTH_BYTES);
+  const sequenceNumber = 1;
+  return Buffer.concat([lengthBytes, Buffer.from([sequenceNumber]), payload]);
 }
 
+/** Calls `handle` with each complete MySQL packet that arrives on the socket. */
 function onPackets(socket: Socket, handle: (packet: Buffer) => void): void {
   let unparsed = Buffer.alloc(0);
   socket.on('data', (chunk) => {
     unparsed = Buffer.concat([unparsed, chunk]);
-    while (unparsed.length >= HEADER_BYTES && unparsed.length >= HEADER_BYTES + unparsed.readUIntLE(0, 3)) {
-      const end = HEADER_BYTES + unparsed.readUIntLE(0, 3);
-      handle(unparsed.subarray(0, end));
-      unparsed = unparsed.subarray(end);
+    while (unparsed.length >= HEADER_BYTES) {
+      const packetLength = HEADER_BYTES + unparsed.readUIntLE(0, LENGTH_BYTES);
+      if (unparsed.length < packetLength) return;
+      handle(unparsed.subarray(0, packetLength));
+      unparsed = unparsed.subarray(packetLength);
     }
   });
 }
 
 /** Returns the SQL of a query packet, or '' for any other packet. A command always has the sequence number 0. */
-const statementOf = (packet: Buffer): string =>
-  packet[3] === 0 && packet[HEADER_BYTES] === COM_QUERY ? packet.toString('utf8', HEADER_BYTES + 1).trim() : '';
+function statementOf(packet: Buffer): string {
+  const sequenceNumber = packet[LENGTH_BYTES];
+  const isQuery = sequenceNumber === 0 && packet[HEADER_BYTES] === COM_QUERY;
+  return isQuery ? packet.toString('utf8', HEADER_BYTES + 1).trim() : '';
+}
 
+/** Forwards one client's packets to the database, except for the statements that ProxySQL would answer with an error. */
 function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
   const server = connect({ ...database, noDelay: true });
   client.on('error', () => server.destroy()).on('close', () => server.destroy());
@@ -44,18 +65,18 @@ function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
   let isLocked = false;
   onPackets(client, (packet) => {
     const statement = statementOf(packet);
-    isLocked ||= /^SET /i.test(statement) && !TRACKED_SET.test(statement);
-    if (!hasServers && statement !== '' && !TRACKED_SET.test(statement))
-      client.write(errorPacket(CONNECT_TIMEOUT, 'HY000', NO_SERVER_MESSAGE));
-    else if (isLocked && /^SELECT (?!.*FOR UPDATE$)/is.test(statement))
-      client.write(errorPacket(LOCKED_TO_HOSTGROUP, 'Y0000', LOCKED_MESSAGE));
+    const needsServer = statement !== '' && !TRACKED_SET.test(statement);
+    const isUntrackedSet = /^SET /i.test(statement) && !TRACKED_SET.test(statement);
+    if (isUntrackedSet) isLocked = true;
+    if (needsServer && !hasServers) client.write(errorPacket(CONNECT_TIMEOUT, 'HY000', NO_SERVER_MESSAGE));
+    else if (isLocked && READ_ONLY_SELECT.test(statement)) client.write(errorPacket(LOCKED_TO_HOSTGROUP, 'Y0000', LOCKED_MESSAGE));
     else server.write(packet);
   });
 }
 
 /**
- * Starts an imitation of ProxySQL, which neither Debian nor conda-forge packages. It imitates only how connections get locked when a rule
- * sends `SELECT` to the readers. One MariaDB server acts as both hostgroups, and connections are not multiplexed.
+ * Starts the imitation. The real ProxySQL is not used, because neither Debian nor conda-forge packages it.
+ * One MariaDB server acts as both hostgroups, and connections are not multiplexed.
  *
  * @param socket the path to listen on
  * @param hasServers if false, logins succeed but statements fail at once, as they do when no server is online

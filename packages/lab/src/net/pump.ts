@@ -8,13 +8,14 @@ type SocketEvent = { readonly at: number } & (
   | { readonly kind: 'reset' }
 );
 
-const MAX_BYTES_WAITING = 1 << 20;
+/** The source socket is paused while more than this (1 MiB) waits in the queue. */
+const MAX_BYTES_WAITING = 1024 * 1024;
 /** A throttled connection writes this many milliseconds' worth of data at a time. */
 const SLICE_MS = 50;
 
 /**
- * Forwards one direction of a TCP connection, in order, and applies the "toxics" (injected delay, throttling or silence).
- * Ends and resets are queued like data, so a silent connection hides them too.
+ * Forwards one direction of a TCP connection, in order, and applies the injected network faults (`toxics`): a delay, throttling, or
+ * silence, during which nothing is forwarded. Ends and resets are queued like data, so silence holds them back too.
  * @param delayed whether the injected delay applies to this direction
  * @param isLost decides whether a chunk of that size is dropped
  */
@@ -24,6 +25,7 @@ export function pump(from: Socket, to: Socket, toxics: Toxics, delayed: boolean,
   let throttledUntil = 0;
   const enqueue = (event: SocketEvent) => {
     queue.push(event);
+    // This ends the `toxics.pause` in which `forwardQueue` waits.
     toxics.wake();
   };
   from.on('data', (data: Buffer) => {
@@ -33,7 +35,7 @@ export function pump(from: Socket, to: Socket, toxics: Toxics, delayed: boolean,
     enqueue({ kind: 'data', data, at: Date.now() });
   });
   from.on('end', () => {
-    // After lost data, the end of the stream does not arrive either.
+    // `isLost(0)` tells whether data is already being dropped. If so, the end of the stream is dropped too.
     if (!isLost(0)) enqueue({ kind: 'end', at: Date.now() });
   });
   from.on('error', () => enqueue({ kind: 'reset', at: Date.now() }));
@@ -42,14 +44,18 @@ export function pump(from: Socket, to: Socket, toxics: Toxics, delayed: boolean,
 
   /** Returns the milliseconds until the event may be forwarded, or Infinity to wait for a change of state. */
   const waitMsFor = (event: SocketEvent | undefined): number => {
-    if (event === undefined || toxics.silent || to.writableNeedDrain) return Number.POSITIVE_INFINITY;
+    const isBlocked = toxics.silent || to.writableNeedDrain;
+    if (event === undefined || isBlocked) return Number.POSITIVE_INFINITY;
     const dueAt = event.at + (delayed ? toxics.delayMs : 0);
-    return Math.max(dueAt, Number.isFinite(toxics.bytesPerSecond) ? throttledUntil : 0) - Date.now();
+    const isThrottled = Number.isFinite(toxics.bytesPerSecond);
+    const forwardAt = isThrottled ? Math.max(dueAt, throttledUntil) : dueAt;
+    return forwardAt - Date.now();
   };
 
   /** Writes one slice. The rest returns to the head of the queue, so that silence can begin in the middle of a chunk. */
   const write = (event: SocketEvent & { readonly kind: 'data' }) => {
-    const slice = event.data.subarray(0, Math.max(1, Math.floor((toxics.bytesPerSecond * SLICE_MS) / 1000)));
+    const sliceBytes = Math.max(1, Math.floor((toxics.bytesPerSecond * SLICE_MS) / 1000));
+    const slice = event.data.subarray(0, sliceBytes);
     throttledUntil = Date.now() + (slice.length / toxics.bytesPerSecond) * 1000;
     if (slice.length < event.data.length) queue.unshift({ ...event, data: event.data.subarray(slice.length) });
     to.write(slice);

@@ -3,7 +3,10 @@ import { pipeline } from 'node:stream';
 import { bufferRequest, type Hop, type SendOn } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
-/** Sends the faster of the 2 responses to the client and discards the other. Both requests are still executed. */
+/**
+ * Sends the request, and sends it again if no response has begun after `afterMs`. The client receives the response that comes first.
+ * The slower request is not cancelled.
+ */
 async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn, afterMs: number): Promise<void> {
   const buffered = await bufferRequest(request);
   const first = sendToBalancer(buffered);
@@ -13,15 +16,19 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendT
   });
   const received = await Promise.any([first, second]);
   clearTimeout(timer);
-  for (const other of [first, second]) {
-    other.then((late) => (late === received ? undefined : late.resume())).catch(() => undefined);
+  // The slower response is read and discarded, so that its connection can close.
+  for (const attempt of [first, second]) {
+    attempt.then((attemptResponse) => (attemptResponse === received ? undefined : attemptResponse.resume())).catch(() => undefined);
   }
   const { connection: _connection, 'keep-alive': _keepAlive, ...headers } = received.headers;
   response.writeHead(received.statusCode ?? 502, headers);
   pipeline(received, response, () => undefined);
 }
 
-/** A balancer middleware that duplicates a POST to the next node if the first has not responded within `afterMs`. */
+/**
+ * Creates a middleware (a `Hop`) for the balancer, which duplicates a POST to the next node if the first has not responded within
+ * `afterMs`. The middleware returns true for the requests that it handles.
+ */
 export const repeatingHop =
   (afterMs: number): Hop =>
   (request, response, sendToBalancer) => {

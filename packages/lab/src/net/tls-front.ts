@@ -18,17 +18,17 @@ function pipeUntilClosed(source: Socket, destination: Socket): void {
   source.once('close', () => destination.destroy());
 }
 
-/** Starts the proxy on a free loopback port. It does not keep this process alive. */
+/** Starts the proxy on a free loopback port, with the certificate and key in `pems`. It does not keep this process alive. */
 export async function startTlsFront(to: Endpoint, pems: Pems): Promise<TlsFront> {
-  const open = new Set<Socket>();
+  const openSockets = new Set<Socket>();
   const server = createServer(pems, (client) => {
     const upstream = connect({ ...to, noDelay: true });
     pipeUntilClosed(client, upstream);
     pipeUntilClosed(upstream, client);
   });
   server.on('connection', (socket) => {
-    open.add(socket);
-    socket.once('close', () => open.delete(socket));
+    openSockets.add(socket);
+    socket.once('close', () => openSockets.delete(socket));
   });
   // Clients are expected to reject some of the lab's certificates.
   server.on('tlsClientError', () => undefined);
@@ -39,7 +39,7 @@ export async function startTlsFront(to: Endpoint, pems: Pems): Promise<TlsFront>
     port: portOf(server.address()),
     close() {
       server.close();
-      for (const socket of open) socket.destroy();
+      for (const socket of openSockets) socket.destroy();
     },
   };
 }

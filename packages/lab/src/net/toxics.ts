@@ -4,12 +4,14 @@ export class Toxics {
   #silent = false;
   #bytesPerSecond = Number.POSITIVE_INFINITY;
   #longestResponse = Number.POSITIVE_INFINITY;
+  /** The callbacks that end the pending calls of {@link pause}. */
   readonly #waiting = new Set<() => void>();
 
   get delayMs(): number {
     return this.#delayMs;
   }
 
+  /** Whether the proxy forwards nothing at all. */
   get silent(): boolean {
     return this.#silent;
   }

@@ -18,7 +18,7 @@ export interface Wire {
   reset(everyKth?: number): void;
   /** Limits the bandwidth in both directions. */
   throttle(bytesPerSecond: number): void;
-  /** Drops a response from the chunk that takes it beyond `bytes`, like a link whose MTU is too small. */
+  /** Drops the rest of a response once it exceeds `bytes`, like a link whose MTU is too small. */
   loseLongResponses(bytes: number): void;
   /** Sends every k-th new connection to another address. */
   divert(to: Endpoint, everyKth: number): void;
@@ -33,7 +33,7 @@ export interface Wire {
 export interface WireOptions {
   readonly name: string;
   readonly to: Endpoint;
-  /** The local address to connect from, so that a store can identify the node. It is ignored if it cannot be bound. */
+  /** The local address to connect from, so that MySQL or Redis can identify the node. It is ignored if it cannot be bound. */
   readonly from?: string;
   /** The default is a free port. */
   readonly port?: number;
@@ -55,7 +55,8 @@ export interface StartedWire extends Wire {
  * connection is reset, because it has already been accepted.
  */
 export async function startWire(options: WireOptions): Promise<StartedWire> {
-  const wire = new ProxyWire(options, options.from !== undefined && (await canBind(options.from)) ? options.from : undefined);
+  const canBindFrom = options.from !== undefined && (await canBind(options.from));
+  const wire = new ProxyWire(options, canBindFrom ? options.from : undefined);
   await wire.listen(options.port ?? 0);
   return wire;
 }
@@ -64,15 +65,18 @@ class ProxyWire implements StartedWire {
   readonly name: string;
   readonly #from: string | undefined;
   readonly #listen: string;
+  /** The injected delay, silence, throttling and data loss. */
   readonly #toxics = new Toxics();
   readonly #sockets = new Set<Socket>();
   #to: Endpoint;
   #port = 0;
   #accepted = 0;
+  /** The settings of `reset` and `divert`. `seen` counts the connections since the call. */
   #resets: { readonly everyKth: number; seen: number } | undefined;
   #diverted: { readonly to: Endpoint; readonly everyKth: number; seen: number } | undefined;
   /** It is undefined while the wire refuses connections, and after it is closed. */
   #server: Server | undefined;
+  /** Reserves the port while the wire refuses connections. */
   #hold: PortHold | undefined;
 
   constructor(options: WireOptions, from: string | undefined) {
@@ -177,6 +181,7 @@ class ProxyWire implements StartedWire {
     this.#accepted += 1;
     this.#track(client);
     if (this.#shouldResetNext()) return void client.resetAndDestroy();
+    // After `blackhole`, the connection to the target waits until `revert`.
     while (this.#toxics.silent && !client.destroyed) await this.#toxics.pause(Number.POSITIVE_INFINITY);
     if (client.destroyed) return;
     const target = connect({
@@ -193,8 +198,10 @@ class ProxyWire implements StartedWire {
       responseBytes += bytes;
       return responseBytes > this.#toxics.longestResponse;
     };
-    pump(client, target, this.#toxics, false);
-    pump(target, client, this.#toxics, true, isLost);
+    // Each `pump` forwards one direction and applies the injected faults.
+    const isDelayed = { requests: false, responses: true };
+    pump(client, target, this.#toxics, isDelayed.requests);
+    pump(target, client, this.#toxics, isDelayed.responses, isLost);
   }
 
   #nextTarget(): Endpoint {

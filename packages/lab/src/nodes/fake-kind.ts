@@ -5,6 +5,7 @@ import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 
+/** Returns the command line of a fake node. A quirk is a named misbehaviour that the node imitates. */
 function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
   return [
     fakeScript('node/main.js'),
@@ -20,7 +21,7 @@ function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly stri
 }
 
 /**
- * Starts fake nodes: a server of this project with the same files, tables and Redis keys as released AISBF.
+ * Returns how to start fake nodes. A fake node is this project's imitation of AISBF, with the same files, tables and Redis keys.
  * `repair` turns off the imitated bug that keeps some releases from connecting to MySQL.
  */
 export function fakeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
@@ -33,7 +34,7 @@ export function fakeKind({ repair }: { readonly repair: boolean } = { repair: fa
         name: node.id,
         command: process.execPath,
         args: scriptAndArgs(node, repair),
-        // Like a released node, it inherits no other variables. NODE_EXTRA_CA_CERTS alone would add 0.15 s of CPU time to each start.
+        // Like a released node, the process inherits no other variables. NODE_EXTRA_CA_CERTS would add 0.15 s of CPU time to each start.
         env: {
           PATH: process.env['PATH'],
           HOME: node.home,
@@ -41,10 +42,12 @@ export function fakeKind({ repair }: { readonly repair: boolean } = { repair: fa
           http_proxy: node.proxy,
           WEB_CONCURRENCY: node.workers?.toString(),
         },
+        // The watchdog that kills the process when the lab ends.
         warden: node.warden,
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,
         readyTimeoutMs: 20_000,
       }),
+    // In a container, a fake node runs in the Node.js image with the following command.
     imageRole: 'node',
     contained: async (node) => ({
       command: ['node', ...scriptAndArgs(node, repair)],

@@ -9,6 +9,7 @@ export interface NodeStart {
   readonly id: string;
   readonly home: string;
   readonly port: number;
+  /** Whether the node behaves as AISBF was released or as it is documented. */
   readonly contract: LabContract;
   readonly release: string;
   /** Switches that make a fake node misbehave. Released nodes have none. */
@@ -17,6 +18,7 @@ export interface NodeStart {
   readonly workers?: number | undefined;
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
+  /** The watchdog that kills the process when the lab ends. */
   readonly warden: Warden;
 }
 
@@ -42,7 +44,7 @@ export interface NodeKind {
   tables(spec: LabSpec, server: Mariadb, warden: Warden): Promise<string>;
   /** Starts a node as a local process, and resolves once `GET /` succeeds. */
   start(node: NodeStart): Promise<Child>;
-  /** Selects the image for the nodes' containers. */
+  /** The image for the nodes' containers: `node` (Node.js) or `aisbf` (Python). */
   readonly imageRole: 'node' | 'aisbf';
   /** Returns the command, environment and mounts that start a node in a container. */
   contained(node: ContainerNodeStart): Promise<ContainerLaunch>;

@@ -8,9 +8,15 @@ import type { NodeKind, NodeStart } from './node-kind.js';
 /** Starting 3 nodes at once on 2 busy cores takes up to 50 s. */
 const READY_TIMEOUT_MS = 150_000;
 
+/** @throws with how to install the node's release, if it is missing */
+function assertInstalled(node: Pick<NodeStart, 'id' | 'release'>): void {
+  const trueOrReason = installed(node.release);
+  if (trueOrReason !== true) throw new Error(`Failed to start ${node.id}: ${trueOrReason}.`);
+}
+
+/** Starts a node as a local process. `warden` is the watchdog that kills the process when the lab ends. */
 async function start(node: NodeStart, options: LaunchOptions) {
-  const installation = installed(node.release);
-  if (installation !== true) throw new Error(`Failed to start ${node.id}: ${installation}.`);
+  assertInstalled(node);
   return startChild({
     ...(await launchOf(node, options)),
     name: node.id,
@@ -20,21 +26,25 @@ async function start(node: NodeStart, options: LaunchOptions) {
   });
 }
 
-/** Starts nodes of released AISBF from its Python package, as shipped or patched in memory. */
+/**
+ * Returns how to start nodes of released AISBF from its Python package.
+ * `repair` patches, in memory, the bug that keeps some releases from connecting to MySQL.
+ */
 export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
   return {
     name: 'real',
     async available({ contract, release }) {
+      // The other contract, `playbook`, is the documented behaviour, which only fake nodes have.
       if (contract !== 'aisbf-0.99') return `no released AISBF keeps the contract ${contract}. Please use --node-kind fake`;
       return installed(release);
     },
     // A release that cannot connect to MySQL creates no tables there, so the schema always comes from a patched node.
     tables: (spec, server, warden) => realTables({ spec, server, warden, start: (node) => start(node, { repair: true }) }),
     start: (node) => start(node, options),
+    // In a container, the node runs in the image `aisbf`, and `contained` returns its command.
     imageRole: 'aisbf',
     async contained(node) {
-      const installation = installed(node.release);
-      if (installation !== true) throw new Error(`Failed to start ${node.id}: ${installation}.`);
+      assertInstalled(node);
       return { ...containerLaunchOf(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
     },
   };

@@ -13,6 +13,7 @@ export interface ChildOptions {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
+  /** The lab's watchdog. It owns the lab's folder (`dir`), and kills the registered processes when the lab ends. */
   readonly warden: Warden;
   /** A readiness test that is polled until it returns true. A rejection counts as "not ready yet". */
   readonly ready: () => Promise<boolean>;
@@ -30,11 +31,13 @@ export interface Child {
   /** Sends SIGTERM, and SIGKILL after 5 s. */
   stop(): Promise<void>;
   kill(): Promise<void>;
+  /** Suspends the process until {@link thaw} is called. */
   freeze(): void;
   thaw(): void;
 }
 
 const TERM_TIMEOUT_MS = 5_000;
+const DEFAULT_LOG_TAIL_LINES = 20;
 // Several nodes start at once, so a shorter interval would cost noticeable CPU time.
 const POLL_INTERVAL_MS = 75;
 
@@ -66,12 +69,14 @@ interface Spawned {
   readonly exited: Promise<number | null>;
 }
 
+/** Spawns the process with its output going to the log file, and registers it with the watchdog. */
 async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptions, logFile: string): Promise<Spawned> {
   const log = openSync(logFile, 'a');
   try {
     const child = spawn(command, args, {
       detached: true,
       stdio: ['ignore', log, log],
+      // This variable marks the process and its descendants, so that the cleanup can find them.
       env: { ...env, [FOLDER_VARIABLE]: warden.dir },
       ...omitUndefined({ cwd }),
     });
@@ -112,7 +117,7 @@ function createHandle(name: string, child: ChildProcess, pid: number, exited: Pr
     pid,
     exited,
     alive,
-    logTail: (lines = 20) => readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n'),
+    logTail: (lines = DEFAULT_LOG_TAIL_LINES) => readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n'),
     async stop() {
       // A suspended process handles SIGTERM only after SIGCONT.
       signal('SIGTERM');

@@ -5,6 +5,7 @@ import { adoptedIn, FOLDER_VARIABLE } from './lab-folder.js';
 import { isAlive, type ProcessIdentity, processesWith } from './process-identity.js';
 
 const KILL_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 20;
 
 /**
  * Kills every process of a lab, and removes its containers and its folder.
@@ -19,21 +20,24 @@ export async function endLab(folder: string): Promise<void> {
         `Failed to end the lab in ${folder}: processes ${survivors.map(({ pid }) => pid).join(', ')} survived SIGKILL. Please end them by hand.`,
       );
     }
-    await sleep(20);
+    await sleep(POLL_INTERVAL_MS);
   }
+  // This removes the lab's containers, if it has any.
   await removeMarked(folder);
   await rm(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 50 });
 }
 
 /**
- * Returns the registered processes that still run, and those whose environment names the lab's folder. The latter include grandchildren,
- * and children that started just as the lab's process was killed.
+ * Returns the lab's processes that still run. Not all are registered in the lab's folder: grandchildren are not, nor are children that
+ * started just as their parent was killed. Those are found by an environment variable that names the folder.
  */
 function runningProcessesOf(folder: string): readonly ProcessIdentity[] {
-  return [...adoptedIn(folder).filter(isAlive), ...processesWith(FOLDER_VARIABLE, folder).filter(({ pid }) => pid !== process.pid)];
+  const registered = adoptedIn(folder).filter(isAlive);
+  const foundByVariable = processesWith(FOLDER_VARIABLE, folder).filter(({ pid }) => pid !== process.pid);
+  return [...registered, ...foundByVariable];
 }
 
-/** The caller has just verified the process's start time, so the signal does not hit a later process with the same pid. */
+/** Kills a process and its group (`-pid`). The caller has just verified the start time, so the pid has not been reused. */
 function killGroup({ pid }: ProcessIdentity): void {
   for (const target of [-pid, pid]) {
     try {

@@ -1,3 +1,4 @@
+/** Manages the temporary folders of labs. A folder records its owner and its processes, so that a crashed lab can be cleaned up later. */
 import { appendFileSync, existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -9,7 +10,10 @@ export const FOLDER_VARIABLE = 'AISBF_CHECK_LAB_DIR';
 const PREFIX = 'aisbf-lab-';
 /** The file in a lab's folder that lists the lab's processes. */
 const PROCESS_LIST_FILE = 'adopted';
+/** A lab's folder must have a shorter path than this, because it contains Unix sockets, whose paths are limited. */
 const MAX_PATH_LENGTH = 60;
+/** The number of random characters that `mkdtemp` appends. */
+const RANDOM_SUFFIX_LENGTH = 6;
 
 /**
  * Creates a lab's temporary folder. Its name identifies the owning process (pid namespace, pid and start time), so that the folder never
@@ -47,19 +51,24 @@ export function noteAdopted(folder: string, identity: ProcessIdentity): void {
   appendFileSync(join(folder, PROCESS_LIST_FILE), `${identity.pid} ${identity.startTime}\n`);
 }
 
+/** Returns the processes that were recorded in the lab's folder. Some may have exited. */
 export function adoptedIn(folder: string): readonly ProcessIdentity[] {
   const file = join(folder, PROCESS_LIST_FILE);
   if (!existsSync(file)) return [];
-  return readFileSync(file, 'utf8')
-    .split('\n')
-    .map((line) => /^(\d+) (\S+)$/.exec(line))
-    .flatMap((match) => (match?.[1] === undefined || match[2] === undefined ? [] : [{ pid: Number(match[1]), startTime: match[2] }]));
+  const identities: ProcessIdentity[] = [];
+  for (const line of readFileSync(file, 'utf8').split('\n')) {
+    const [, pid, startTime] = /^(\d+) (\S+)$/.exec(line) ?? [];
+    if (pid !== undefined && startTime !== undefined) identities.push({ pid: Number(pid), startTime });
+  }
+  return identities;
 }
 
+/** Parses a folder name of the form `aisbf-lab-NAMESPACE-PID-STARTTIME-RANDOM`. Returns undefined for another form or pid namespace. */
 function ownerOf(name: string): ProcessIdentity | undefined {
-  const match = new RegExp(`^${PREFIX}([0-9a-z]+)-(\\d+)-([^-]+)-[^-]+$`).exec(name);
-  if (match?.[1] !== pidNamespace() || match[2] === undefined || match[3] === undefined) return undefined;
-  return { pid: Number(match[2]), startTime: match[3] };
+  const [, namespace, pid, startTime] = new RegExp(`^${PREFIX}([0-9a-z]+)-(\\d+)-([^-]+)-[^-]+$`).exec(name) ?? [];
+  if (namespace !== pidNamespace()) return undefined;
+  if (pid === undefined || startTime === undefined) return undefined;
+  return { pid: Number(pid), startTime };
 }
 
 /** Whether the path is a real folder of this user. Another user may have planted a folder or a symlink with a lab's name. */
@@ -72,8 +81,10 @@ function isOurs(path: string): boolean {
   }
 }
 
-/** Falls back to /tmp if TMPDIR is so long (as on macOS) that Unix socket paths would exceed their limit. */
+/** Returns the parent for a lab's folder: the system's temporary folder, or /tmp if that path is too long (as on macOS). */
 function labTmpdir(nameLength: number): string {
   const systemTmpdir = tmpdir();
-  return systemTmpdir.length + 1 + nameLength + 6 < MAX_PATH_LENGTH || !existsSync('/tmp') ? systemTmpdir : '/tmp';
+  const pathLength = systemTmpdir.length + '/'.length + nameLength + RANDOM_SUFFIX_LENGTH;
+  if (pathLength < MAX_PATH_LENGTH) return systemTmpdir;
+  return existsSync('/tmp') ? '/tmp' : systemTmpdir;
 }

@@ -1,9 +1,10 @@
+/** Locates the scripts and Docker files that the lab ships, both in the repository and in an installed package. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 
-/** Picks the advice for an error message: `inRepository` can name the repository's scripts, which an installed package lacks. */
+/** Returns `inPackage` if this code runs from `node_modules`, or else `inRepository`, which may name the repository's npm scripts. */
 export const chooseAdvice = (inRepository: string, inPackage: string): string =>
   /[\\/]node_modules[\\/]/.test(import.meta.dirname) ? inPackage : inRepository;
 

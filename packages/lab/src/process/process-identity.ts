@@ -18,10 +18,15 @@ export function isAlive(identity: ProcessIdentity): boolean {
   return identify(identity.pid)?.startTime === identity.startTime;
 }
 
-/** Returns the id of this pid namespace. Containers may share a temporary folder, but cannot see whether each other's processes run. */
+/**
+ * Returns the id of this process's pid namespace in base 36, or '0' if it is unknown.
+ * A pid identifies a process only within its namespace, and containers with different namespaces may share a temporary folder.
+ */
 export function pidNamespace(): string {
   try {
-    return Number(/\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0] ?? 0).toString(36);
+    // The link reads like `pid:[4026531836]`.
+    const digits = /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0];
+    return Number(digits ?? 0).toString(36);
   } catch {
     return '0';
   }
@@ -46,12 +51,16 @@ function environmentOf(pid: string): readonly string[] {
   }
 }
 
-/** State and start time are the fields 3 and 22 of /proc/PID/stat; the name before them may hold spaces and brackets. */
+/** The positions in /proc/PID/stat, counted from the first field after the program's name (fields 3 and 22 in `man proc`). */
+const STATE_INDEX = 0;
+const START_TIME_INDEX = 19;
 function startTimeFromProc(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
+    // The program's name is in brackets, and may itself contain spaces and brackets.
+    const fields = stat.slice(stat.lastIndexOf(')') + ') '.length).split(' ');
+    const isZombieOrDead = fields[STATE_INDEX] === 'Z' || fields[STATE_INDEX] === 'X';
+    return isZombieOrDead ? undefined : fields[START_TIME_INDEX];
   } catch {
     return undefined;
   }
@@ -59,10 +68,11 @@ function startTimeFromProc(pid: number): string | undefined {
 
 function startTimeFromPs(pid: number): string | undefined {
   try {
-    const [state, ...started] = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8' })
-      .trim()
-      .split(/\s+/);
-    return state === undefined || state === '' || state.startsWith('Z') ? undefined : started.join('.').replaceAll(':', '.');
+    const output = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8' });
+    const [state = '', ...startTimeWords] = output.trim().split(/\s+/);
+    const isGoneOrZombie = state === '' || state.startsWith('Z');
+    // The start time becomes part of a folder's name, so dots replace its spaces and colons.
+    return isGoneOrZombie ? undefined : startTimeWords.join('.').replaceAll(':', '.');
   } catch {
     return undefined;
   }

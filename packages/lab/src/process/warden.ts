@@ -6,7 +6,7 @@ import { abandonedFolders, makeLabFolder, noteAdopted } from './lab-folder.js';
 import { labScript } from './package-files.js';
 import { identify } from './process-identity.js';
 
-/** Cleans up the labs whose process and watchdog were both killed. Running labs are not touched. */
+/** Cleans up every lab that was left behind because both its owning process and its watchdog were killed. */
 export async function sweep(): Promise<void> {
   await Promise.all(abandonedFolders().map(endLab));
 }
@@ -24,19 +24,19 @@ export interface Warden {
 }
 
 /**
- * Starts a watchdog: a detached process that holds a pipe from this one. When the pipe closes, through `release` or because this process
- * died, it kills all registered process groups and removes the folder. The leftovers of dead labs are cleaned up first.
+ * Starts a watchdog: a detached process that holds a pipe from this process. The pipe closes on `release`, or when this process dies.
+ * The watchdog then kills all registered process groups and removes the folder.
  */
 export async function startWarden(): Promise<Warden> {
   const script = labScript('process/warden-main.js');
   await sweep();
   const dir = makeLabFolder();
-  // This process may itself run inside a lab. The watchdog must not inherit that lab's variable, or it would be killed with it.
+  // This process may itself belong to another lab, which kills every process that has its AISBF_CHECK_LAB_DIR. So only PATH is passed on.
   const env = { PATH: process.env['PATH'] };
   const watchdog = spawn(process.execPath, [script, dir], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', env });
   const ended = once(watchdog, 'exit');
   await once(watchdog, 'spawn');
-  // The watchdog is meant to outlive this process, so it must not keep it alive.
+  // The watchdog must not keep this process alive.
   watchdog.unref();
   watchdog.stdin.on('error', () => undefined);
 

@@ -12,16 +12,17 @@ export interface SchemaDump {
 /** Tables in which a running node logs its own activity. Their rows are not dumped. */
 const LOG_TABLES: readonly string[] = ['dashboard_events'];
 
-function literal(value: unknown): string | number | null | Date {
+function toSqlValue(value: unknown): string | number | null | Date {
   return typeof value === 'number' || value === null || value instanceof Date ? value : String(value);
 }
 
 function insertStatement(table: string, row: Row): string {
-  return format('INSERT INTO ?? (??) VALUES (?)', [table, Object.keys(row), Object.values(row).map(literal)]);
+  return format('INSERT INTO ?? (??) VALUES (?)', [table, Object.keys(row), Object.values(row).map(toSqlValue)]);
 }
 
 /** Dumps the tables and rows of a MySQL schema as SQL. */
 export async function dumpSchema(server: Mariadb, schema: string): Promise<SchemaDump> {
+  // `server.root` runs a query as the root user.
   const tables = await server.root('SELECT table_name AS name FROM information_schema.tables WHERE table_schema = ? ORDER BY 1', [schema]);
   const names = tables.map(({ name }) => String(name));
   const statements: string[] = [];

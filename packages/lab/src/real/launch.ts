@@ -1,3 +1,4 @@
+/** Builds the commands that start a node of released AISBF, as a local process or in a container. */
 import { dirname } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
@@ -17,12 +18,13 @@ export interface LaunchOptions {
   readonly repair: boolean;
 }
 
+/** The arguments with which `unshare` runs a command as the user `nobody` (65534) in a new user namespace. */
 const AS_NOBODY_ARGS = ['--user', '--map-user=65534', '--map-group=65534'] as const;
 
 /**
- * Returns the path of `unshare`, or undefined if user namespaces are unavailable. As root, AISBF logs to a system folder that all nodes
- * would share and leave behind; as any other user it logs below HOME. In a user namespace it is not root, and its files still belong to
- * the user who runs the lab.
+ * Returns the path of `unshare`, or undefined if user namespaces are unavailable.
+ * As root, AISBF logs to a system folder that all nodes would share and leave behind; as any other user it logs below HOME.
+ * In a user namespace AISBF is not root, and its files still belong to the user who runs the lab.
  */
 async function findUnshare(): Promise<string | undefined> {
   const command = findBinary('unshare');
@@ -58,14 +60,19 @@ function environment(node: NodeStart): Launch['env'] {
 
 /** Returns the command that starts a released AISBF node as a local process, from its unmodified package. */
 export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
-  const { python, share } = places();
+  const { python, share: workingDirOf } = places();
   const isRoot = process.getuid?.() === 0;
   const unshareCommand = isRoot ? await findUnshare() : undefined;
-  const switches = [...(repair ? ['--repair'] : []), ...(isRoot && unshareCommand === undefined ? ['--unprivileged'] : [])];
-  const main = switches.length === 0 ? ['main.py'] : [launcherFile(), ...switches, '--'];
-  const commandLine = [python, ...main, '--port', String(node.port)];
-  const [command = python, ...args] = unshareCommand === undefined ? commandLine : [unshareCommand, ...AS_NOBODY_ARGS, ...commandLine];
-  return { command, args, env: environment(node), cwd: share(node.release) };
+  const switches: string[] = [];
+  if (repair) switches.push('--repair');
+  // Without a user namespace, `--unprivileged` hides from AISBF that it runs as root.
+  if (isRoot && unshareCommand === undefined) switches.push('--unprivileged');
+  // The switches belong to the lab's launcher script, which applies them and then runs AISBF's main.py.
+  const script = switches.length === 0 ? ['main.py'] : [launcherFile(), ...switches, '--'];
+  const pythonArgs = [...script, '--port', String(node.port)];
+  const command = unshareCommand ?? python;
+  const args = unshareCommand === undefined ? pythonArgs : [...AS_NOBODY_ARGS, python, ...pythonArgs];
+  return { command, args, env: environment(node), cwd: workingDirOf(node.release) };
 }
 
 /**
@@ -73,12 +80,12 @@ export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Prom
  * the packages are mounted read-only from the host. `--unprivileged` hides that the node is root, so that it logs below HOME.
  */
 export function containerLaunchOf(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
-  const { environment: installed, packages, tokenizers, share, release } = places();
+  const { environment: virtualEnvironment, packages, tokenizers, share: workingDirOf, release: releaseFolderOf } = places();
   const switches = ['--unprivileged', ...(repair ? ['--repair'] : [])];
   return {
     command: ['python3', launcherFile(), ...switches, '--', '--port', String(node.port)],
     env: { ...pythonSettings(), PYTHONPATH: packages, TIKTOKEN_CACHE_DIR: tokenizers },
-    mounts: [installed, release(node.release), dirname(launcherFile())],
-    workingDir: share(node.release),
+    mounts: [virtualEnvironment, releaseFolderOf(node.release), dirname(launcherFile())],
+    workingDir: workingDirOf(node.release),
   };
 }

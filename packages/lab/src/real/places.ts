@@ -1,3 +1,4 @@
+/** Says where released AISBF and its Python environment are installed on this machine. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ export interface InstallPaths {
   /** The Python virtual environment. Each set of requirements has its own. */
   readonly environment: string;
   readonly python: string;
+  /** The folder in which tiktoken finds its tokenizer file. */
   readonly tokenizers: string;
   /** The environment's `site-packages`, which is specific to one Python version. */
   readonly packages: string;
@@ -24,9 +26,10 @@ export interface InstallPaths {
 }
 
 export const requirementsFile = (): string => dockerPath('aisbf', 'requirements.txt');
+/** Returns the path of the lab's Python script that starts AISBF with in-memory patches. */
 export const launcherFile = (): string => dockerPath('aisbf', 'launch.py');
 
-function packagesOf(environment: string): string {
+function sitePackagesOf(environment: string): string {
   const lib = join(environment, 'lib');
   const version = existsSync(lib) ? readdirSync(lib).find((name) => /^python3\.\d+$/.test(name)) : undefined;
   return join(lib, version ?? 'python3', 'site-packages');
@@ -43,7 +46,7 @@ export function places(): InstallPaths {
     environment,
     python: join(environment, 'bin', 'python'),
     tokenizers: join(environment, 'tokenizers'),
-    packages: packagesOf(environment),
+    packages: sitePackagesOf(environment),
     release,
     share: (version) => join(release(version), 'aisbf', '_share'),
   };
@@ -54,5 +57,6 @@ export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
-  return `released AISBF ${version} is not installed. Please run ${chooseAdvice('npm run setup -- --real', 'aisbf-check lab --install')}${releaseOption}`;
+  const command = chooseAdvice('npm run setup -- --real', 'aisbf-check lab --install');
+  return `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
 }

@@ -1,3 +1,4 @@
+/** Obtains the MySQL tables of released AISBF, by letting one node create them in a temporary schema and dumping that schema. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
@@ -17,13 +18,17 @@ import { dumpSchema } from './dump-schema.js';
 import { places } from './places.js';
 
 export interface TablesOptions {
+  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
   /** A running server, on which a temporary schema is created. */
   readonly server: Mariadb;
+  /** The lab's watchdog. Its `dir` is the lab's temporary folder. */
   readonly warden: Warden;
+  /** Starts a node and waits until it is ready. */
   readonly start: (node: NodeStart) => Promise<Child>;
 }
 
+/** The name of the temporary schema, and of its MySQL account. */
 const SCHEMA = 'aisbf_first_start';
 /** Increase it when the content or format of the cached SQL changes. */
 const CACHE_FORMAT_VERSION = 1;
@@ -36,7 +41,10 @@ function withoutRedis(setup: NodeSetup): NodeSetup {
   return { ...setup, aisbf: { ...setup.aisbf, cache: { ...cache, type: 'sqlite' }, response_cache: { ...responses, backend: 'memory' } } };
 }
 
-/** Lets one node create its tables in an empty schema, and dumps them. Several nodes at once would race for the encryption key. */
+/**
+ * Lets one node create its tables in an empty schema, and dumps them.
+ * Several nodes that started at once would race to create AISBF's encryption key.
+ */
 async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${quoted(SCHEMA)}@'%'`;
@@ -48,6 +56,7 @@ async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): P
     folder: `${home}/.aisbf`,
     port: hold.port,
     mysql: server.endpoint,
+    // This address is a placeholder: `withoutRedis` turns Redis off below.
     redis: server.endpoint,
     mysqlPassword: password,
     globalTokens: [],
@@ -85,9 +94,9 @@ async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): P
  */
 export async function realTables(options: TablesOptions): Promise<string> {
   const [row] = await options.server.root('SELECT VERSION() AS version');
-  const server = String(row?.['version']).replaceAll(/[^\w.-]/g, '_');
+  const serverVersion = String(row?.['version']).replaceAll(/[^\w.-]/g, '_');
   const { cache } = places();
-  const cacheFile = join(cache, `tables-${CACHE_FORMAT_VERSION}-${options.spec.release}-${server}.sql`);
+  const cacheFile = join(cache, `tables-${CACHE_FORMAT_VERSION}-${options.spec.release}-${serverVersion}.sql`);
   if (existsSync(cacheFile)) return readFile(cacheFile, 'utf8');
   const sql = await dumpFirstStart(options);
   await mkdir(cache, { recursive: true });

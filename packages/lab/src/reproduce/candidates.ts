@@ -1,3 +1,4 @@
+/** Ranks the lab's faults by how well they could explain a recorded run. `spec` describes the lab's cluster. */
 import { type Finding, type Suspect, suspectsName } from 'aisbf-check';
 import type { Fault } from '../faults/define-fault.js';
 import { knownFaults } from '../faults/registry.js';
@@ -9,6 +10,7 @@ import { faultTraces } from './fault-traces.js';
 export interface RecordedSymptoms {
   /** If omitted, faults are matched only by what failed and where. */
   readonly findings?: readonly Finding[];
+  /** The groups of components that the run suspected. */
   readonly suspects: readonly (readonly Suspect[])[];
   /** Each failing test case, as `CHECK CODE`. */
   readonly failures: readonly string[];
@@ -23,7 +25,7 @@ export interface Candidate {
   readonly isLikely: boolean;
 }
 
-/** Returns the Jaccard index (1901) of 2 sets: from 0 for disjoint sets to 1 for equal ones. */
+/** Returns the Jaccard index of 2 sets: from 0 for disjoint sets to 1 for equal ones. */
 function jaccardIndex(left: readonly string[], right: readonly string[]): number {
   const all = new Set([...left, ...right]);
   const common = [...new Set(left)].filter((item) => right.includes(item));
@@ -33,15 +35,16 @@ function jaccardIndex(left: readonly string[], right: readonly string[]): number
 /** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
+/** Rates how well a fault explains the symptoms. The fault's trace lists the findings and failures that it is known to cause. */
 function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: RecordedSymptoms): number {
   const trace = faultTraces[fault.id] ?? { findings: [], failures: [] };
   const matchesFinding = findings.some((finding) => trace.findings.includes(finding.id));
-  const expectedSuspects = suspectsName(fault.expect(spec, target).culprits);
-  return (
-    (matchesFinding ? WEIGHTS.finding : 0) +
-    (suspects.some((recorded) => suspectsName(recorded) === expectedSuspects) ? WEIGHTS.suspects : 0) +
-    WEIGHTS.failures * jaccardIndex(trace.failures, failures)
-  );
+  const { culprits: expectedSuspects } = fault.expect(spec, target);
+  const expectedName = suspectsName(expectedSuspects);
+  const matchesSuspects = suspects.some((recorded) => suspectsName(recorded) === expectedName);
+  const findingWeight = matchesFinding ? WEIGHTS.finding : 0;
+  const suspectsWeight = matchesSuspects ? WEIGHTS.suspects : 0;
+  return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(trace.failures, failures);
 }
 
 /** Rates from 0 to 1 how well a fault's expected symptom, layer and fix match a finding. It ranks faults that have no recorded trace. */
@@ -60,24 +63,34 @@ const MIN_WEIGHT = 1;
 /** A likely fault matches the suspects, and either a finding or half of the failures. */
 const LIKELY_WEIGHT = WEIGHTS.suspects + WEIGHTS.failures / 2;
 
+const NO_TARGET = '';
+
+/** Returns the targets at which the fault can be injected in this cluster. A fault that takes no target gets `NO_TARGET`. */
+function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
+  if (!fault.isPossible(spec)) return [];
+  const targets = fault.targets(spec);
+  if (targets.length > 0) return targets;
+  const { at: targetKind } = fault;
+  return targetKind === 'none' ? [NO_TARGET] : [];
+}
+
 /** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
 export function candidatesFor(
   symptoms: RecordedSymptoms,
   spec: LabSpec,
   { engine, nodeKind }: { readonly engine: EngineName; readonly nodeKind: NodeKindName },
 ): readonly Candidate[] {
+  const supportsEngine = (fault: Fault): boolean => fault.engine === undefined || fault.engine === engine;
+  const supportsNodeKind = ({ released: worksOnRealNodes }: Fault): boolean => nodeKind === 'fake' || worksOnRealNodes;
   return knownFaults
-    .filter((fault) => (fault.engine ?? engine) === engine && (nodeKind === 'fake' || fault.released))
-    .flatMap((fault) => {
-      if (!fault.isPossible(spec)) return [];
-      const targets = fault.targets(spec);
-      if (targets.length === 0 && fault.at !== 'none') return [];
-      return (targets.length === 0 ? [''] : targets).map((target) => {
+    .filter((fault) => supportsEngine(fault) && supportsNodeKind(fault))
+    .flatMap((fault) =>
+      possibleTargets(fault, spec).map((target) => {
         const weight = weightOf(fault, target, spec, symptoms);
         const similarity = expectationSimilarity(fault, target, spec, symptoms);
         return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, similarity };
-      });
-    })
+      }),
+    )
     .filter(({ weight }) => weight >= MIN_WEIGHT)
     .toSorted((a, b) => b.weight + b.similarity - a.weight - a.similarity)
     .map(({ candidate }) => candidate);

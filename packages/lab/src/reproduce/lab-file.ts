@@ -15,8 +15,11 @@ const labFileSchema = z.strictObject({
   version: z.literal(1),
   /** Each fault has the form `ID[:TARGET]`. */
   faults: z.array(z.string()),
+  /** Whether the balancer names the node that responded. */
   upstreamHeader: z.boolean(),
+  /** The components that are hidden from aisbf-check. `entry` is the balancer, and `neighbours` is the staging environment. */
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
+  /** The cluster's nodes, identities, providers and routes. */
   spec: labSpecSchema,
 });
 
@@ -47,8 +50,10 @@ async function resolveFile(path: string): Promise<string> {
 export async function labFrom(path: string): Promise<LabOptions> {
   const file = await resolveFile(path);
   if (!file.endsWith('.json')) {
-    const { view } = assess(await readNamedRecord(file, process.cwd()), allChecks, { now: new Date() });
-    const { spec, undeclared, upstreamHeader } = recordedShape(view);
+    const record = await readNamedRecord(file, process.cwd());
+    const { view: evaluatedRun } = assess(record, allChecks, { now: new Date() });
+    // The lab imitates the cluster that the run tested.
+    const { spec, undeclared, upstreamHeader } = recordedShape(evaluatedRun);
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {

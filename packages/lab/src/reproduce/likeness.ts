@@ -1,9 +1,11 @@
+/** Measures how closely a lab reproduces a recorded run. A `RunView` holds a run's test cases (`cells`), each with its result (`verdict`). */
 import type { CaseId, RunView } from 'aisbf-check';
 
-/** A test case that did not pass. */
+/** A test case that failed or was inconclusive (`unknown`). */
 export interface Difference {
   readonly id: CaseId;
   readonly status: 'fail' | 'unknown';
+  /** Identifies the reason. */
   readonly code: string;
 }
 
@@ -19,20 +21,22 @@ export interface Likeness {
   readonly of: number;
   /** The number of test cases that fail in the lab but passed in the record. */
   readonly more: number;
-  /** The Jaccard index (1901): from 0 for nothing in common to 1 for equal failures. */
+  /** `same / (of + more)`: from 0 for nothing in common to 1 for equal failures. */
   readonly share: number;
 }
 
-/** Compares a lab's run with a recorded one. A case that was inconclusive in the record counts only if the lab evaluated it. */
+/** Compares a lab's run with a recorded one. An inconclusive case of the record counts as a failure only if the lab evaluated it. */
 export function likenessOf(recorded: RunView, lab: RunView): Likeness {
   const evaluatedInLab = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
   const passedInRecord = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
   const recordedFailures = differencesOf(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
   const labFailures = new Map(differencesOf(lab).map((failure) => [failure.id, failure]));
-  const same = recordedFailures.filter(
-    ({ id, status, code }) => labFailures.get(id)?.status === status && labFailures.get(id)?.code === code,
-  ).length;
-  const more = [...labFailures.values()].filter(({ id, status }) => status === 'fail' && passedInRecord.has(id)).length;
-  const total = recordedFailures.length + more;
-  return { same, of: recordedFailures.length, more, share: total === 0 ? 1 : same / total };
+  const sharedFailures = recordedFailures.filter(({ id, status, code }) => {
+    const labFailure = labFailures.get(id);
+    return labFailure?.status === status && labFailure.code === code;
+  });
+  const extraFailures = [...labFailures.values()].filter(({ id, status }) => status === 'fail' && passedInRecord.has(id));
+  const total = recordedFailures.length + extraFailures.length;
+  const share = total === 0 ? 1 : sharedFailures.length / total;
+  return { same: sharedFailures.length, of: recordedFailures.length, more: extraFailures.length, share };
 }

@@ -9,6 +9,7 @@ import type { SearchOptions } from './search.js';
 
 /** The smallest lab and set of checks that still lead to a finding. */
 export interface Minimised {
+  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
   /** The ids of the checks. */
   readonly checks: readonly string[];
@@ -36,11 +37,13 @@ export async function minimise(
   onStep: (line: string) => void,
 ): Promise<Minimised> {
   const endsAt = performance.now() + withinMs;
+  // `buildSpec` is a function because it throws for a cluster that is too small, and that must count as "does not reproduce".
   const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
     if (performance.now() > endsAt || checks.length === 0) return false;
     try {
       await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, engine, nodeKind, faults });
-      return (await findingsOf(lab, checks)).some((found) => fingerprintOf(found) === fingerprintOf(finding));
+      const findings = await findingsOf(lab, checks);
+      return findings.some((found) => fingerprintOf(found) === fingerprintOf(finding));
     } catch {
       // The lab is too small: the fault's target is gone, or no route is left.
       return false;
@@ -53,6 +56,7 @@ export async function minimise(
   };
 
   const checks = await reduce('checks', sufficientChecks, (subset) => reproduces(() => spec, subset));
+  // `narrow` returns the cluster with only the given routes or identities.
   const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrow(spec, { routes: subset }), checks));
   const withRoutes = narrow(spec, { routes });
   const identities = await reduce('identities', idsOf(spec.identities), (subset) =>

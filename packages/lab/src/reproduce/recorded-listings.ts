@@ -1,6 +1,9 @@
 import type { Contract, RunView } from 'aisbf-check';
 
-/** What the nodes of a recorded run listed. A list is empty if the run did not request it or the request was rejected. */
+/**
+ * The providers, rotations and autoselects (AISBF's 3 kinds of configured models) that the nodes of a recorded run listed.
+ * A list is empty if the run did not request it or the request was rejected.
+ */
 export interface RecordedListings {
   readonly providers: ReturnType<Contract['providersOf']>;
   readonly rotations: ReturnType<Contract['rotationsOf']>;
@@ -9,15 +12,20 @@ export interface RecordedListings {
 
 /** Returns the parsed body that most nodes returned for a path. A node that differs may be the faulty one. */
 function mostCommonBody({ record: { observations } }: RunView, path: string): unknown {
-  const counts = new Map<string, number>();
-  for (const { question, outcome } of observations) {
-    if (question.kind !== 'http' || question.method !== 'GET' || question.path !== path || outcome.kind !== 'answered') continue;
-    const { answer } = outcome;
-    if (answer.kind === 'http' && answer.status === 200 && !answer.truncated) counts.set(answer.body, (counts.get(answer.body) ?? 0) + 1);
+  const countByBody = new Map<string, number>();
+  for (const { question: request, outcome } of observations) {
+    const isGetOfPath = request.kind === 'http' && request.method === 'GET' && request.path === path;
+    if (!isGetOfPath || outcome.kind !== 'answered') continue;
+    const { answer: response } = outcome;
+    if (response.kind !== 'http') continue;
+    const isCompleteSuccess = response.status === 200 && !response.truncated;
+    if (isCompleteSuccess) countByBody.set(response.body, (countByBody.get(response.body) ?? 0) + 1);
   }
-  const [mostCommon] = [...counts].toSorted(([, a], [, b]) => b - a);
+  const [mostCommon] = [...countByBody].toSorted(([, leftCount], [, rightCount]) => rightCount - leftCount);
+  if (mostCommon === undefined) return undefined;
+  const [body] = mostCommon;
   try {
-    return mostCommon === undefined ? undefined : JSON.parse(mostCommon[0]);
+    return JSON.parse(body);
   } catch {
     // The body is not JSON (an HTML page, for example), so it lists nothing.
     return undefined;
@@ -26,6 +34,7 @@ function mostCommonBody({ record: { observations } }: RunView, path: string): un
 
 /** Extracts the nodes' providers, rotations and autoselects from a recorded run. */
 export function recordedListings(view: RunView): RecordedListings {
+  // The contract knows the paths and response formats of AISBF's API.
   const { contract } = view.ctx;
   const { providers, rotations, autoselects } = contract.endpoints;
   return {

@@ -1,3 +1,7 @@
+/**
+ * Derives a lab from a user's cluster. Each route of the cluster names a model, which is served by a provider, by a rotation (a weighted
+ * list of providers) or by an autoselect (a model that picks a rotation). The lab invents whatever the nodes did not list.
+ */
 import type { Cluster, Contract, Identity, Route, RunView } from 'aisbf-check';
 import { DEFAULT_RELEASE, RELEASES, releaseLike } from 'fake-aisbf/releases';
 import type { Undeclared } from '../lab-options.js';
@@ -8,6 +12,7 @@ import { type RecordedListings, recordedListings } from './recorded-listings.js'
 
 /** A lab that imitates a user's cluster, derived from a run record or a cluster file. */
 export interface RecordedShape {
+  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
   /** The components that the user's cluster file omits, so the lab's file omits them too. */
   readonly undeclared: readonly Undeclared[];
@@ -18,6 +23,9 @@ export interface RecordedShape {
 }
 
 const DEFAULT_MODEL = 'chat-model';
+const DEFAULT_PROVIDER_ID = 'alpha';
+/** The provider type for which the lab falls back to `ollama`. */
+const UNKNOWN_TYPE = undefined;
 
 type Target = NonNullable<ReturnType<Contract['parseModel']>>;
 
@@ -37,6 +45,7 @@ export function providerOf(id: string, type: string | undefined, model: string):
     : { id, type: 'kilo', host, endpoint: `http://${host}/v1`, model };
 }
 
+/** Returns the providers that routes, rotations or the nodes' listings name. Each gets the first model that is named for it. */
 function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotations }: RecordedListings): readonly SpecProvider[] {
   const models = new Map<string, string>();
   const add = (id: string, model: string): void => {
@@ -45,18 +54,20 @@ function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotat
   for (const target of routes.map(targetOf)) if (target.kind === 'provider') add(target.id, target.model);
   for (const { provider, model } of [...rotations.values()].flat()) add(provider, model);
   for (const id of providers.keys()) add(id, DEFAULT_MODEL);
-  if (models.size === 0) add('alpha', DEFAULT_MODEL);
+  if (models.size === 0) add(DEFAULT_PROVIDER_ID, DEFAULT_MODEL);
   return [...models].map(([id, model]) => providerOf(id, providers.get(id)?.type, model));
 }
 
 /** Returns the rotations that nodes listed, plus invented ones for routes that name a rotation whose members are unknown. */
 function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: RecordedListings, providers: readonly SpecProvider[]) {
-  const listed = [...rotations].flatMap(([id, members]): readonly SpecRotation[] =>
-    members.length === 0 ? [] : [{ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }],
-  );
+  const listed = [...rotations]
+    .filter(([, members]) => members.length > 0)
+    .map(
+      ([id, members]): SpecRotation => ({ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }),
+    );
   const targets = routes.map(targetOf);
-  const named = targets.filter(({ kind }) => kind === 'rotation');
-  const unknown = [...new Set(named.map(({ id }) => id))].filter((id) => !listed.some((one) => one.id === id));
+  const idsInRoutes = new Set(targets.filter(({ kind }) => kind === 'rotation').map(({ id }) => id));
+  const unknown = [...idsInRoutes].filter((id) => !listed.some((rotation) => rotation.id === id));
   const all = [...listed, ...unknown.map((id) => inventRotation(id, providers))];
   // An autoselect without anything to choose from would fail in a healthy lab.
   const lacksChoice = all.length === 0 && targets.some(({ kind }) => kind === 'autoselect');
@@ -72,6 +83,10 @@ const inventRotation = (id: string, providers: readonly SpecProvider[]): SpecRot
   members: providers.slice(0, 2).map(({ id: provider, model }, index) => ({ provider, model, weight: index === 0 ? 10 : 5 })),
 });
 
+/**
+ * Returns the autoselects that nodes listed or routes name. Those whose choices are `unknown` choose from the first 2 rotations.
+ * @param selector the provider whose model makes the choice
+ */
 function autoselectsOf(
   { routes }: Cluster,
   targetOf: TargetOf,
@@ -90,6 +105,7 @@ function autoselectsOf(
   return { unknown, autoselects: all };
 }
 
+/** Converts an identity (a holder of an API token). A user whose route calls a private provider gets that provider as `own`. */
 function identityOf({ id, kind, username, role, scope, harness }: Identity, routes: readonly Route[], targetOf: TargetOf): SpecIdentity {
   if (kind === 'global') return { id, name: id, kind };
   const userProviderRoute = routes.find((route) => route.identities.includes(id) && targetOf(route).kind === 'user-provider');
@@ -101,11 +117,14 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
     username: username ?? id,
     role: role ?? 'user',
     ...omitUndefined({ scope, harness }),
-    ...(target === undefined ? {} : { own: providerOf(target.id, undefined, DEFAULT_MODEL) }),
+    ...(target === undefined ? {} : { own: providerOf(target.id, UNKNOWN_TYPE, DEFAULT_MODEL) }),
   };
 }
 
-/** Runs of earlier versions wrote canary rows for any user. The lab needs a dedicated test user to send the same probes. */
+/**
+ * Returns the cluster's identities. aisbf-check writes test rows only for the dedicated test user, whom `harness` marks. Its earlier
+ * versions (`legacyWrites`) wrote them for any user. For such a run the first user is marked, so that the lab's run writes them too.
+ */
 function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Identity[] {
   const { identities, allow, mysql } = cluster;
   const wroteRows = legacyWrites === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
@@ -118,14 +137,17 @@ function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Ide
 function canServe(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
   if (kind === 'user-rotation' || kind === 'user-autoselect') return false;
   if (kind !== 'user-provider') return true;
-  return identities.filter((identity) => route.identities.includes(identity.id)).every(({ own }) => own?.id === id);
+  const callers = identities.filter((identity) => route.identities.includes(identity.id));
+  return callers.every(({ own: privateProvider }) => privateProvider?.id === id);
 }
 
+/** Lists the components that the cluster file omits. `entry` is the balancer, and `neighbours` are other environments. */
 const undeclaredIn = (cluster: Cluster): readonly Undeclared[] => [
   ...(['entry', 'mysql', 'redis'] as const).filter((part) => cluster[part] === undefined),
   ...(cluster.neighbours.length === 0 ? (['neighbours'] as const) : []),
 ];
 
+/** Gives the lab's 2 environments the names and Redis key prefixes of the cluster and of its first neighbouring environment. */
 function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster, { environments }: LabSpec): LabSpec['environments'] {
   const { production, staging } = environments;
   const named = (name: string, cachePrefix: string | undefined, responsePrefix: string | undefined) => ({
@@ -144,8 +166,9 @@ const noteOn = (label: string, items: readonly string[], suffix = ''): readonly 
 
 /** Derives a lab from a recorded run. It needs no address or secret of the recorded cluster. */
 export function recordedShape(view: RunView): RecordedShape {
-  const { started, decided } = view.record;
-  const detected = decided === undefined ? {} : { contract: view.ctx.contract.id, release: decided.release };
+  // `started` holds the cluster as its file declared it, and `detection` what the run found out about the nodes' release.
+  const { started, decided: detection } = view.record;
+  const detected = detection === undefined ? {} : { contract: view.ctx.contract.id, release: detection.release };
   const cluster = { ...started.cluster, ...detected, identities: withTestUser(view) };
   return clusterShape(cluster, recordedListings(view), view.ctx.contract.parseModel);
 }
@@ -154,13 +177,14 @@ export function recordedShape(view: RunView): RecordedShape {
 export function clusterShape(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
   const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
   const declaredRelease = cluster.release;
-  const release = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined ? declaredRelease : DEFAULT_RELEASE;
+  const canImitateRelease = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined;
+  const release = canImitateRelease ? declaredRelease : DEFAULT_RELEASE;
   const nodes = cluster.nodes.filter(({ drain }) => drain === undefined);
   const defaults = labSpec({ nodes: Math.max(1, nodes.length), contract, release });
   const targetOf = createTargetParser(parseModel);
   const providers = providersOf(cluster, targetOf, listings);
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
-  const [selector = providerOf('alpha', undefined, DEFAULT_MODEL)] = providers;
+  const [selector = providerOf(DEFAULT_PROVIDER_ID, UNKNOWN_TYPE, DEFAULT_MODEL)] = providers;
   const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
   const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
   const isSupported = (route: Route): boolean => canServe(route, targetOf(route), identities);
@@ -170,11 +194,16 @@ export function clusterShape(cluster: Cluster, listings: RecordedListings, parse
   const unsupportedRoutes = cluster.routes.filter((route) => !isSupported(route)).map(({ id }) => id);
   const drainingNodes = cluster.nodes.filter(({ drain }) => drain !== undefined).map(({ id }) => id);
   const maxResponseTtl = cluster.redis?.maxTtlSeconds ?? defaults.maxResponseTtl;
+  // The lab's default nodes take the ids of the cluster's nodes.
+  const labNodes = defaults.nodes.slice(0, nodes.length).map((defaultNode, index) => {
+    const { id } = nodes[index] ?? defaultNode;
+    return { ...defaultNode, id, name: id };
+  });
   return {
     spec: {
       ...defaults,
       cluster: cluster.name,
-      nodes: nodes.flatMap(({ id }, index) => (defaults.nodes[index] === undefined ? [] : [{ ...defaults.nodes[index], id, name: id }])),
+      nodes: labNodes,
       environments: environmentsOf(cluster, defaults),
       providers,
       rotations: rotations.rotations,

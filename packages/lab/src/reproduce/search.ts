@@ -1,3 +1,7 @@
+/**
+ * Searches for the faults that make a lab fail as a user's cluster did in a recorded run ("the record"). An `Assessment` is an evaluated
+ * run: its `view` has the result of each test case, and its `document` has the findings.
+ */
 import { type Assessment, type Document, type Finding, fingerprintOf } from 'aisbf-check';
 import { checksThatShow } from 'aisbf-check/runs';
 import type { Lab } from '../lab.js';
@@ -23,6 +27,7 @@ export interface SearchOptions {
 export interface Trial {
   /** Each fault has the form `ID[:TARGET]`. */
   readonly faults: readonly string[];
+  /** How closely the failed test cases match. Its `share` runs from 0 to 1. */
   readonly likeness: Likeness;
   /** Whether the lab leads to the findings of the record, with the same suspects, and to no other. */
   readonly findsTheSame: boolean;
@@ -41,12 +46,13 @@ export interface Search {
   readonly trials: readonly Trial[];
 }
 
-/** Returns the errors among the findings. Warnings depend on the machine, so they count only if there is nothing else. */
+/** Returns the errors that the user has not waived. Warnings depend on the machine, so they count only if there is no such error. */
 function mainFindings({ findings }: Document): readonly Finding[] {
   const errors = findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
   return errors.length > 0 ? errors : findings;
 }
 
+/** Returns a text that is equal for 2 runs with the same main findings. */
 const signatureOf = (document: Document): string => mainFindings(document).map(fingerprintOf).toSorted().join('\n');
 
 function symptomsOf({ view, document }: Assessment, byFinding: boolean): RecordedSymptoms {
@@ -54,8 +60,11 @@ function symptomsOf({ view, document }: Assessment, byFinding: boolean): Recorde
   return {
     ...(byFinding ? { findings } : {}),
     // Alternative suspects that the record could not rule out are tried too.
-    suspects: findings.flatMap(({ culprits, rivals }) => [culprits, ...rivals]),
-    failures: differencesOf(view).map(({ id, code }) => `${id.split('/')[0]} ${code}`),
+    suspects: findings.flatMap(({ culprits: suspects, rivals: alternatives }) => [suspects, ...alternatives]),
+    failures: differencesOf(view).map(({ id: testCaseId, code }) => {
+      const [checkId] = testCaseId.split('/');
+      return `${checkId} ${code}`;
+    }),
   };
 }
 
@@ -66,13 +75,14 @@ async function neededChecks(
   observeMs?: number,
 ): Promise<readonly string[] | undefined> {
   const [finding] = document.findings;
-  const checks = finding && checksThatShow(view, finding);
-  if (finding === undefined || checks === undefined) return undefined;
+  if (finding === undefined) return undefined;
+  const checks = checksThatShow(view, finding);
+  if (checks === undefined) return undefined;
   const repeatedFindings = await findingsOf(lab, checks, observeMs);
   return repeatedFindings.some((repeated) => fingerprintOf(repeated) === fingerprintOf(finding)) ? checks : undefined;
 }
 
-/** Whether a node may fail intermittently. Only that needs a longer observation than the checks take anyway. */
+/** Whether a `node-health` test did not pass, so that a node may fail intermittently. Only then must a trial watch the nodes for a while. */
 const needsObservation = ({ view }: Assessment): boolean => differencesOf(view).some(({ id }) => id.startsWith('node-health/'));
 
 const faultName = ({ fault, target }: Candidate): string => (target === '' ? fault.id : `${fault.id}:${target}`);
@@ -85,6 +95,7 @@ async function runTrial(lab: Lab, candidates: readonly Candidate[], recorded: As
   let trial: Trial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
   try {
     for (const fault of injected) await fault.inject();
+    // `undefined` keeps the default observation time, and 0 skips the extra observation.
     const observeMs = needsObservation(recorded) ? undefined : 0;
     const { view, document } = await checkLab(lab, { observeMs });
     const findsTheSame = signatureOf(document) === signatureOf(recorded.document);
@@ -118,8 +129,8 @@ const MIN_CONCLUSIVE_SIMILARITY = 0.8;
 const isConclusive = ({ findsTheSame, likeness }: Trial): boolean => findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
 
 /**
- * Searches for the faults that make a lab fail as a recorded cluster did. It tries single faults, the most likely first. If the record has
- * several findings, it then keeps the best fault and tries adding another.
+ * Tries single faults, the most likely first. If the record has several findings, the search then keeps the best fault and tries
+ * adding another.
  *
  * @param onTrial is called after each trial
  */

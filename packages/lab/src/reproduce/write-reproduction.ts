@@ -8,6 +8,7 @@ import { LAB_FILE, type LabFile } from './lab-file.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { Trial } from './search.js';
 
+/** Returns a value as a literal for generated TypeScript or YAML. */
 const literal = (value: unknown): string => JSON.stringify(value);
 
 /** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
@@ -58,6 +59,7 @@ services:
 `;
 }
 
+/** Generates the README, which says how to run the reproduction and what the lab had to invent (`madeUp`). */
 function renderReadme({ title, firstCheck }: Finding, { faults, likeness }: Trial, { madeUp }: RecordedShape): string {
   return `# ${title}
 
@@ -78,6 +80,8 @@ ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.jo
  * Writes the output folder of `aisbf-check reproduce`: a test, `lab.json`, a Compose file and a README. None of them contains an address or
  * a secret of the recorded cluster.
  *
+ * @param shape the lab that imitates the recorded cluster
+ * @param trial the faults that reproduced the failure, and how well they matched
  * @param checks the checks that the test runs; by default it runs all
  */
 export async function writeReproduction(

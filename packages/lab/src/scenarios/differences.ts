@@ -1,3 +1,7 @@
+/**
+ * Compares a run with what a scenario (a regression test for one fault) expects, and describes each difference in a sentence.
+ * A spec is a test that the user wrote in the scenario or cluster file.
+ */
 import type { Finding, JudgedCase } from 'aisbf-check';
 import { xor } from 'es-toolkit';
 import type { Scenario } from './scenario-file.js';
@@ -11,15 +15,14 @@ export interface SpecResult {
   readonly reason: string;
 }
 
+/** Picks the results of specs from the results of all test cases. */
 export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult[] {
   return cases
-    .filter(({ cell }) => cell.check === 'specs')
-    .map(({ cell, verdict: { status, code, reason } }) => ({
-      spec: cell.part ?? '',
-      on: cell.node ?? cell.entry ?? 'cluster',
-      status: code === 'skipped-by-spec' ? code : status,
-      reason,
-    }));
+    .filter(({ cell: testCase }) => testCase.check === 'specs')
+    .map(({ cell: testCase, verdict: { status, code, reason } }) => {
+      const { part: specName = '', node, entry: balancer } = testCase;
+      return { spec: specName, on: node ?? balancer ?? 'cluster', status: code === 'skipped-by-spec' ? code : status, reason };
+    });
 }
 
 const describeResult = ({ spec, on, status, reason }: SpecResult): string => `"${spec}" on ${on} is ${status}: ${reason}`;
@@ -37,8 +40,9 @@ export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: 
   const missing = expected.flatMap((failure) => {
     const found = results.filter((result) => isSame(result, failure));
     if (found.some(({ status, reason }) => status === 'fail' && reason.includes(failure.because))) return [];
-    const seen = found.length === 0 ? `"${failure.spec}" does not run on ${failure.on}` : found.map(describeResult).join('; ');
-    return [`expected a failure${failure.because === '' ? '' : ` with "${failure.because}"`}, but ${seen}`];
+    const actual = found.length === 0 ? `"${failure.spec}" does not run on ${failure.on}` : found.map(describeResult).join('; ');
+    const withReason = failure.because === '' ? '' : ` with "${failure.because}"`;
+    return [`expected a failure${withReason}, but ${actual}`];
   });
   const unexpected = results.filter((result) => result.status === 'fail' && !expected.some((failure) => isSame(result, failure)));
   return [...missing, ...unexpected.map((result) => `expected no failure, but ${describeResult(result)}`)];
@@ -51,17 +55,23 @@ const FINDING_KEYS = ['id', 'symptom', 'layer', 'fix'] as const;
 type ExpectedFinding = Scenario['finding'][number];
 
 function describeFinding(finding: ExpectedFinding): string {
-  const fields = FINDING_KEYS.flatMap((key) => (finding[key] === undefined ? [] : [`${key}: ${finding[key]}`]));
-  return `{ ${[...fields, `suspects: [${finding.suspects.join(', ')}]`].join(', ')} }`;
+  const fields = FINDING_KEYS.filter((key) => finding[key] !== undefined).map((key) => `${key}: ${finding[key]}`);
+  fields.push(`suspects: [${finding.suspects.join(', ')}]`);
+  return `{ ${fields.join(', ')} }`;
 }
 
+/** Converts a finding to the form of a scenario file, in which each suspect reads like `node aisbf-2`. */
 function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
-  const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`);
+  const suspects = culprits.map(({ factor: kind, level: name }) => `${kind} ${name}`);
   return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
 }
 
-const matches = (expected: ExpectedFinding, found: ExpectedFinding): boolean =>
-  FINDING_KEYS.every((key) => (expected[key] ?? found[key]) === found[key]) && xor(expected.suspects, found.suspects).length === 0;
+/** Whether the findings agree in their suspects, and in every field that the expected finding specifies. */
+function matches(expected: ExpectedFinding, found: ExpectedFinding): boolean {
+  const hasSameFields = FINDING_KEYS.every((key) => expected[key] === undefined || expected[key] === found[key]);
+  const hasSameSuspects = xor(expected.suspects, found.suspects).length === 0;
+  return hasSameFields && hasSameSuspects;
+}
 
 /** Lists the missing and the unexpected findings. Their order does not matter. */
 export function findingDifferences(expected: readonly ExpectedFinding[], findings: readonly ComparedFinding[]): readonly string[] {

@@ -5,20 +5,25 @@ import { readDataFile } from '../user-files/read-data-file.js';
 
 const oneOrMore = z.union([z.string().transform((name) => [name]), z.array(z.string()).min(1)]);
 
+/** A finding that the diagnosis must report. Omitted fields are not compared. */
 const findingSchema = z.strictObject({
   id: z.string().optional(),
   symptom: z.string().optional(),
   layer: z.string().optional(),
   fix: z.string().optional(),
-  /** Each reads `FACTOR LEVEL`, such as `node aisbf-2`. */
+  /** Each suspect is a kind and a name, such as `node aisbf-2`. */
   suspects: z.array(z.string()),
 });
 
-/** A scenario is a regression test in a file: a cluster, specs, a fault, and the failures and findings that the fault must cause. */
+/**
+ * A scenario is a regression test in a file. It has a cluster, specs (tests that the user wrote), a fault, and the failures and findings
+ * that the fault must cause.
+ */
 const scenarioSchema = z.strictObject({
   name: z.string(),
   /** The size of the default lab, or the path of a cluster file. */
   cluster: z.union([z.string(), z.strictObject({ nodes: z.int().min(1).max(MAX_NODES) })]).default({ nodes: 3 }),
+  /** Rules for what the fake providers return. */
   script: scriptSchema.default([]),
   /** aisbf-check itself parses and validates the specs. */
   specs: z.array(z.unknown()).default([]),
@@ -26,11 +31,13 @@ const scenarioSchema = z.strictObject({
   fault: oneOrMore,
   /** Chats that are sent to the staging environment before each run. */
   stagingChats: z.array(z.looseObject({ model: z.string(), messages: z.array(z.json()) })).default([]),
+  /** The minimum time for which each run watches the nodes. */
   observeMs: z.int().min(0).default(0),
+  /** The specs that must fail with the fault, and where. */
   fails: z.array(
     z.strictObject({
       spec: z.string(),
-      /** Node ids or `balancer`. A spec that has only store steps fails on `cluster`. */
+      /** Node ids or `balancer`. A spec that only queries MySQL or Redis fails on `cluster`. */
       on: oneOrMore,
       /** A part of the failure's message. */
       because: z.string().default(''),
@@ -42,7 +49,10 @@ const scenarioSchema = z.strictObject({
 
 export type Scenario = z.infer<typeof scenarioSchema> & { readonly path: string };
 
-/** @throws with every mistake of the file, by line and column */
+/**
+ * Reads and validates a scenario file.
+ * @throws with every mistake of the file, by line and column
+ */
 export async function readScenario(path: string): Promise<Scenario> {
   return { ...(await readDataFile(path, 'scenario', scenarioSchema)), path };
 }

@@ -8,13 +8,14 @@ import { type UserFile, writeLabClusterFile } from '../user-files/lab-cluster-fi
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
 
-/** The lab that a scenario needs. */
+/** The lab that a scenario (a regression test for one fault) needs. */
 export interface ScenarioLab {
   readonly options: LabOptions;
+  /** The user's cluster file, if the scenario names one. */
   readonly userFile?: UserFile;
 }
 
-/** The cluster with the scenario's specs, or with those of its cluster file if the scenario has none. */
+/** Returns the cluster with the scenario's specs (tests that the user wrote). If the scenario has none, the cluster keeps its own. */
 async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): Promise<Cluster> {
   return specs.length === 0 ? cluster : { ...cluster, specs: await loadSpecsNamedIn(path, cluster) };
 }
@@ -24,15 +25,19 @@ async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): P
  * @throws if the scenario's cluster file or its specs are invalid
  */
 export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> {
+  // `scenario.cluster` is either the size of the default lab or the path of a cluster file.
   if (typeof scenario.cluster !== 'string') return { options: scenario.cluster };
   const path = resolve(dirname(scenario.path), scenario.cluster);
   const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
-  return { options: planLabFor(await withScenarioSpecs(userFile.cluster, scenario)).options, userFile };
+  const cluster = await withScenarioSpecs(userFile.cluster, scenario);
+  return { options: planLabFor(cluster).options, userFile };
 }
 
+/** Writes the file that describes the running lab to aisbf-check, and returns its path. */
 async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
-  const file = join(lab.internals.warden.dir, 'scenario.yaml');
+  const { dir: labFolder } = lab.internals.warden;
+  const file = join(labFolder, 'scenario.yaml');
   await writeFile(file, lab.clusterFile, { mode: 0o600 });
   return file;
 }

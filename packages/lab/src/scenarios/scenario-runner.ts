@@ -1,3 +1,7 @@
+/**
+ * Runs scenarios. A scenario is a regression test in a file: it has specs (tests that the user wrote), faults, and the spec failures
+ * and findings that each fault must cause.
+ */
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { findFault } from '../faults/find-fault.js';
@@ -24,6 +28,7 @@ function assertNoDifferences({ path }: Scenario, state: string, differences: rea
   throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
 }
 
+/** Sends the chat requests that the scenario wants the staging environment to receive before each run. */
 async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
   const token = lab.token(lab.spec.stagingIdentity.id);
   for (const json of stagingChats) {
@@ -33,17 +38,24 @@ async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Pro
   }
 }
 
-/** Runs every check or, with `onlySpecs`, only the specs (all of them, or the named ones). */
+/** Runs every check. With `onlySpecs` it runs only the specs: those named in `onlySpecs.specs`, or else all. */
 type CheckLab = (onlySpecs?: Pick<RunChecksOptions, 'specs'>) => Promise<RunChecksResult>;
 
+const ALL_SPECS = {};
+
+/** Returns the results of the specs among a run's test cases (`cells`). */
+const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cells);
+
+/** Runs the checks while a fault is active, and lists how the result differs from what the scenario expects. */
 async function differencesWithFault(scenario: Scenario, check: CheckLab): Promise<readonly string[]> {
-  const { view, document } = await check();
-  const results = specResultsOf(view.cells);
+  const run = await check();
+  const { document } = run;
+  const results = specResultsOfRun(run);
   // A run stops sending chats to a target after one fails, so a built-in check may keep a spec from running. Such specs are rerun alone.
   const skippedSpecs = scenario.fails
     .map(({ spec }) => spec)
     .filter((name) => results.some(({ spec, status }) => spec === name && status === 'not-evaluated'));
-  const repeated = skippedSpecs.length === 0 ? [] : specResultsOf((await check({ specs: skippedSpecs })).view.cells);
+  const repeated = skippedSpecs.length === 0 ? [] : specResultsOfRun(await check({ specs: skippedSpecs }));
   return [
     ...failureDifferences(scenario, [...results, ...repeated]),
     ...findingDifferences(scenario.finding, document.findings),
@@ -51,7 +63,7 @@ async function differencesWithFault(scenario: Scenario, check: CheckLab): Promis
   ];
 }
 
-/** Runs scenarios (regression tests that pair a fault with its expected results) in sequence. Consecutive ones with the same cluster share a lab. */
+/** Runs scenarios in sequence. Consecutive scenarios with the same cluster share a lab. */
 export class ScenarioRunner implements AsyncDisposable {
   readonly #options: ScenarioOptions;
   #current: { readonly key: string; readonly lab: Lab } | undefined;
@@ -61,14 +73,14 @@ export class ScenarioRunner implements AsyncDisposable {
   }
 
   /**
-   * Shows that the scenario's specs pass in a healthy lab, and that each of its faults gives its failures and its finding.
+   * Verifies that the scenario's specs pass in a healthy lab, and that each fault causes the expected failures and findings.
    * @param source a scenario, or the path of its file
    * @throws with every difference from what the scenario expects
    */
   async run(source: Scenario | string, assertions?: LabAssertions): Promise<void> {
     const scenario = typeof source === 'string' ? await readScenario(source) : source;
     const plan = await planScenarioLab(scenario);
-    // A misspelt fault is reported before a lab starts.
+    // `findFault` throws for a misspelt fault, which is thus reported before a lab starts. `specFor` describes the lab's cluster.
     for (const name of scenario.fault) findFault(name, specFor(plan.options));
     const lab = await this.#labFor(plan.options);
     try {
@@ -91,6 +103,7 @@ export class ScenarioRunner implements AsyncDisposable {
     return this.stop();
   }
 
+  /** Reuses the current lab if it has the same cluster. The providers' responses (`script`) may differ, because each scenario sets them. */
   async #labFor({ script: _script, ...cluster }: LabOptions): Promise<Lab> {
     const key = JSON.stringify(cluster);
     if (this.#current?.key !== key) {
@@ -116,12 +129,15 @@ export class ScenarioRunner implements AsyncDisposable {
 
     await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
     await runAssertions(undefined);
-    assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf((await check({})).view.cells)));
+    const healthyResults = specResultsOfRun(await check(ALL_SPECS));
+    assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(healthyResults));
 
     for (const name of scenario.fault) {
-      const { fault, place } = findFault(name, lab.spec);
+      const { fault, place: target } = findFault(name, lab.spec);
       const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, check));
-      assertNoDifferences(scenario, `with ${name}`, await withFaults([fault.on(lab, place)], compare, { provesAbsence: false }));
+      // `withFaults` injects the fault, calls `compare` and reverts the fault. It is told not to verify that the fault is gone.
+      const differences = await withFaults([fault.on(lab, target)], compare, { provesAbsence: false });
+      assertNoDifferences(scenario, `with ${name}`, differences);
     }
   }
 }

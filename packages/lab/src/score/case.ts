@@ -1,3 +1,4 @@
+/** The cases and results of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 import type { LabOptions } from '../lab-options.js';
 
 /** The size of a lab that differs from the default, with the ids of the identities and routes that it keeps. */
@@ -8,7 +9,7 @@ export interface FaultCase {
   readonly id: string;
   /** The target's id. It is empty if the fault takes no target. */
   readonly place: string;
-  /** The seed for the values of the fault's ranges. Without it, each value is the middle of its range. */
+  /** The seed for the fault's numeric parameters, such as a delay. Without a seed, each is the middle of its range. */
   readonly seed?: number;
   /** If set, the case gets its own lab of this size instead of the shared default lab. */
   readonly size?: LabSize;
@@ -27,16 +28,19 @@ export interface FaultOutcome extends FaultCase {
   readonly detected: boolean;
   /** Whether a finding names exactly the expected suspects. */
   readonly culprit: boolean;
-  /** Whether that finding (or else the first one) has the expected layer. `fix` and `symptom` work in the same way. */
+  /** Whether the finding names the expected part of the system. If no finding has the expected suspects, the first one is compared. */
   readonly layer: boolean;
+  /** Whether the same finding names the expected kind of repair. */
   readonly fix: boolean;
+  /** Whether the same finding names the expected symptom. */
   readonly symptom: boolean;
+  /** Whether the run had the expected exit code. */
   readonly exitCode: boolean;
   /** The number of false positives: findings other than the correct one. */
   readonly falseBlame: number;
   /** Whether the fault was gone after the revert. */
   readonly healed: boolean;
-  /** The values chosen for the fault's ranges. */
+  /** The values chosen for the fault's numeric parameters. */
   readonly drawn: Readonly<Record<string, number>>;
   /** The titles of the findings. */
   readonly found: readonly string[];
@@ -49,14 +53,16 @@ export interface HealthyOutcome extends HealthyCase {
   /** The titles of the findings, all of which are false positives. */
   readonly falseAlarms: readonly string[];
   readonly exitCode: number | null;
+  /** The error, if the case could not be run. */
   readonly failed: string | null;
   readonly seconds: number;
 }
 
 /** Whether a fault was injected, diagnosed correctly without false positives, and reverted. */
 export function isRight(outcome: FaultOutcome): boolean {
-  const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame, healed: reverted } = outcome;
-  return inForce && detected && culprit && layer && fix && symptom && exitCode && reverted && falseBlame === 0;
+  const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame: falsePositives, healed: reverted } = outcome;
+  const isDiagnosedCorrectly = [detected, culprit, layer, fix, symptom, exitCode].every(Boolean);
+  return inForce && isDiagnosedCorrectly && falsePositives === 0 && reverted;
 }
 
 /** Whether a healthy lab started and had no finding. */
@@ -67,10 +73,9 @@ export const sizeText = ({ nodes, identities, routes }: LabSize): string =>
   `${nodes} nodes, ${identities.length} identities, ${routes.length} routes`;
 
 /** Formats a case for the output: the fault, its target and its randomly chosen values. */
-export function caseName({ id, place, drawn, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
-  const values = [
-    ...Object.entries(drawn).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`),
-    ...(size === undefined ? [] : [sizeText(size)]),
-  ];
-  return `${id}${place === '' ? '' : `:${place}`}${values.length === 0 ? '' : ` [${values.join(', ')}]`}`;
+export function caseName({ id, place: target, drawn: parameters, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
+  const details = Object.entries(parameters).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
+  if (size !== undefined) details.push(sizeText(size));
+  const faultName = target === '' ? id : `${id}:${target}`;
+  return details.length === 0 ? faultName : `${faultName} [${details.join(', ')}]`;
 }

@@ -14,11 +14,12 @@ export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env
 
 /** Runs checks against a lab as a user would, with nothing but its cluster file and environment variables. */
 export async function checkLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
-  const file = join(lab.internals.warden.dir, 'checks.yaml');
-  const document = parseDocument(lab.clusterFile);
-  if (observeMs !== undefined) document.setIn(['limits', 'observeMs'], observeMs);
-  if (completions !== undefined) document.setIn(['budget', 'completions'], completions);
-  await writeFile(file, document.toString(), { mode: 0o600 });
+  const { dir: labFolder } = lab.internals.warden;
+  const file = join(labFolder, 'checks.yaml');
+  const clusterYaml = parseDocument(lab.clusterFile);
+  if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
+  if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);
+  await writeFile(file, clusterYaml.toString(), { mode: 0o600 });
   return await runChecks({ ...options, cluster: file, env: lab.env });
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Scores a diagnosis by the components that it blames. A finding lists its suspects in `culprits`, and other possible groups of suspects
+ * in `rivals`. Each suspect has a kind (`factor`, such as `node`) and a name (`level`, such as `aisbf-2`). A finding's `layer` is the
+ * part of the system that is at fault, such as `database`.
+ */
 import type { Finding, Suspect } from 'aisbf-check';
 import type { Expected } from '../lab.js';
 
@@ -8,16 +13,20 @@ const STORE_BY_LAYER: Readonly<Record<string, Suspects[number]>> = {
   database: { factor: 'store', level: 'mysql' },
   cache: { factor: 'store', level: 'redis' },
 };
+/** The suspect that stands for the whole cluster. */
 const EVERYTHING = { factor: 'everything', level: '*' } as const;
 
 /** These kinds of suspects affect all nodes alike. */
 const CLUSTER_WIDE_FACTORS: readonly string[] = ['setting', 'environment', 'everything'];
 
 /** Maps a suspect to a component. A problem of all nodes belongs to what they share: the layer's store, or else the whole cluster. */
-const componentOf = (suspect: Suspects[number], layer: string | null): Suspects[number] =>
-  CLUSTER_WIDE_FACTORS.includes(suspect.factor) ? (STORE_BY_LAYER[layer ?? ''] ?? EVERYTHING) : suspect;
+function componentOf(suspect: Suspects[number], layer: string | null): Suspects[number] {
+  if (!CLUSTER_WIDE_FACTORS.includes(suspect.factor)) return suspect;
+  const store = layer === null ? undefined : STORE_BY_LAYER[layer];
+  return store ?? EVERYTHING;
+}
 
-/** These kinds of suspects describe requests. Next to a component they only say which requests fail, so they are then ignored. */
+/** These kinds of suspects only say which requests fail. They are ignored if the finding also names a component. */
 const REQUEST_FACTORS: readonly string[] = ['identity', 'route'];
 
 /** Returns the components that the suspects stand for, each in the form `node aisbf-2`. */
@@ -27,6 +36,7 @@ export function componentsOf(suspects: Suspects, layer: string | null): readonly
   return [...new Set(named.map(({ factor, level }) => `${factor} ${level}`))].sort();
 }
 
+/** Returns a text that is equal for suspects that stand for the same components. */
 const componentsKey = (suspects: Suspects, layer: string | null): string => componentsOf(suspects, layer).join(', ');
 
 export interface JudgedComponent {
@@ -50,9 +60,11 @@ export function judgeComponent(findings: readonly Finding[], { culprits, layer }
     .filter((finding) => !hasExpectedAlternative(finding))
     .flatMap((finding) => componentsKey(finding.culprits, finding.layer ?? layer).split(', '))
     .filter((name) => name !== '');
+  // Blaming the whole cluster does not count as blaming a healthy component.
+  const wholeCluster = `${EVERYTHING.factor} ${EVERYTHING.level}`;
   return {
     named,
     offered: named || findings.some(hasExpectedAlternative),
-    innocent: [...new Set(accused)].filter((name) => !faulty.has(name) && name !== componentsKey([EVERYTHING], null)),
+    innocent: [...new Set(accused)].filter((name) => !faulty.has(name) && name !== wholeCluster),
   };
 }

@@ -2,11 +2,13 @@ import type { Document } from 'aisbf-check';
 import type { Expected } from '../lab.js';
 import type { FaultOutcome } from './case.js';
 
+/** Which aspects of a diagnosis were correct. `culprit` is about the suspects, and `falseBlame` counts the findings that are wrong. */
 type Judged = Pick<FaultOutcome, 'detected' | 'culprit' | 'layer' | 'fix' | 'symptom' | 'exitCode' | 'falseBlame' | 'found'>;
 
+/** Returns a text such as `node aisbf-2, route chat`, which is equal for the same suspects in any order. */
 const suspectsKey = (suspects: Expected['culprits']): string =>
   suspects
-    .map(({ factor, level }) => `${factor} ${level}`)
+    .map(({ factor: kind, level: name }) => `${kind} ${name}`)
     .sort()
     .join(', ');
 
@@ -14,8 +16,9 @@ const suspectsKey = (suspects: Expected['culprits']): string =>
 export function judgeFault({ findings, exitCode }: Pick<Document, 'findings' | 'exitCode'>, expected: Expected): Judged {
   const expectedKey = suspectsKey(expected.culprits);
   const withExpectedSuspects = findings.filter(({ culprits }) => suspectsKey(culprits) === expectedKey);
-  const correct =
-    withExpectedSuspects.find(({ layer, fix }) => layer === expected.layer && fix === expected.fix) ?? withExpectedSuspects[0];
+  const hasExpectedLayerAndFix = ({ layer, fix }: (typeof findings)[number]): boolean => layer === expected.layer && fix === expected.fix;
+  const correct = withExpectedSuspects.find(hasExpectedLayerAndFix) ?? withExpectedSuspects[0];
+  // If no finding has the expected suspects, the first finding can still have the right layer, fix or symptom.
   const compared = correct ?? findings[0];
   return {
     detected: findings.length > 0,

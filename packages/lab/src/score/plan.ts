@@ -1,3 +1,7 @@
+/**
+ * Plans the cases of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed.
+ * A fault case is a fault with a target (`place`), such as a node. A `LabSpec` describes a lab's cluster.
+ */
 import type { TargetKind } from '../faults/define-fault.js';
 import { findFault } from '../faults/find-fault.js';
 import { faultTargets, knownFaults } from '../faults/registry.js';
@@ -10,23 +14,31 @@ import type { FaultCase, HealthyCase, LabSize } from './case.js';
 
 /** Returns the providers that a chat over the lab's routes can reach. */
 function providersInUse({ routes, rotations, autoselects }: LabSpec): ReadonlySet<string> {
-  const ofRotation = (id: string): readonly string[] =>
-    rotations.find((one) => one.id === id)?.members.map(({ provider }) => provider) ?? [];
-  const ofAutoselect = (id: string): readonly string[] => autoselects.find((one) => one.id === id)?.choices.flatMap(ofRotation) ?? [];
+  const providersOfRotation = (id: string): readonly string[] => {
+    const members = rotations.find((rotation) => rotation.id === id)?.members ?? [];
+    return members.map(({ provider }) => provider);
+  };
+  const providersOfAutoselect = (id: string): readonly string[] => {
+    const rotationIds = autoselects.find((autoselect) => autoselect.id === id)?.choices ?? [];
+    return rotationIds.flatMap(providersOfRotation);
+  };
   return new Set(
     routes.flatMap(({ model }) => {
+      // A model is either `PROVIDER/MODEL` or `KIND:ID`, such as `rotation:chat-quick`.
       const [kind, id] = model.split(':');
       if (id === undefined) return model.split('/', 1);
-      return kind === 'rotation' ? ofRotation(id) : kind === 'autoselect' ? ofAutoselect(id) : [id];
+      if (kind === 'rotation') return providersOfRotation(id);
+      return kind === 'autoselect' ? providersOfAutoselect(id) : [id];
     }),
   );
 }
 
-/** The settings of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
+/** The settings of `aisbf-check score`. */
 export interface ScoreOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
   readonly release?: string;
+  /** Whether to patch a release that cannot connect to MySQL. */
   readonly repair: boolean;
   /** The faults to test, as `ID` (at every target) or `ID:TARGET`. An empty list means all faults. */
   readonly faults: readonly string[];
@@ -43,7 +55,7 @@ export interface ScoreOptions {
   /** The most chat completions that each run may request. By default there is no limit. */
   readonly completions?: number;
   readonly seed: number;
-  /** How often each fault with ranges is tested, with a random target and values. With 0, faults use the middle of their ranges. */
+  /** How often each fault with numeric parameters (`ranges`) is tested with a random target and values. 0 turns these repetitions off. */
   readonly draws: number;
   /** The number of labs that run at once. */
   readonly jobs: number;
@@ -52,51 +64,68 @@ export interface ScoreOptions {
 }
 
 const DEFAULT_NODE_COUNT = 3;
+/** The `place` of a fault that takes no target. */
+const NO_TARGET = '';
+const SEED_LIMIT = 2 ** 31;
 const PROVIDER_TARGET_KINDS: readonly TargetKind[] = ['provider', 'node/provider'];
 /** The diagnosis compares nodes and routes with each other, so it needs at least this many of each. */
 const MIN_TO_COMPARE = 2;
 const MAX_SIZE = { nodes: 7, identities: 4, routes: 8 } as const;
 
-/**
- * Plans the fault cases: the requested faults, or by default every fault that the engine and node kind support, at every target of a 3-node lab.
- * @throws LabUsageError for an unknown fault or target
- */
-export function faultCases({ engine, nodeKind, faults, sample, oneTarget, drawnSizes, draws, seed }: ScoreOptions): readonly FaultCase[] {
+/** Lists the requested faults with their targets. Without a request, it lists all faults that the engine and the node kind support. */
+function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { readonly id: string; readonly place?: string }[] {
   const spec = labSpec({ nodes: DEFAULT_NODE_COUNT });
-  const requested = faults.map((text) => ({ text, found: findFault(text, spec) }));
-  const wanted =
-    requested.length === 0
-      ? knownFaults
-          .filter((fault) => fault.engine === undefined || fault.engine === engine)
-          .filter(({ released }) => nodeKind === 'fake' || released)
-          .flatMap((fault) => faultTargets(fault, spec))
-      : requested.flatMap(({ text, found: { fault, place: target } }) =>
-          text.includes(':') ? [{ id: fault.id, place: target }] : faultTargets(fault, spec),
-        );
-  const cases = wanted.map(({ id, place: target = '' }) => ({ id, place: target }));
-  const planned = draws > 0 ? withRandomValues(cases, draws, seed) : oneTarget || drawnSizes ? oneCasePerFault(cases, seed) : cases;
-  const sampled = sample === undefined ? planned : randomSample(planned, sample, seededRandom(seed));
-  return drawnSizes ? withRandomSizes(sampled, seed) : sampled;
+  if (faults.length === 0) {
+    return knownFaults
+      .filter((fault) => fault.engine === undefined || fault.engine === engine)
+      .filter(({ released: worksOnRealNodes }) => nodeKind === 'fake' || worksOnRealNodes)
+      .flatMap((fault) => faultTargets(fault, spec));
+  }
+  return faults.flatMap((text) => {
+    const { fault, place: target } = findFault(text, spec);
+    const namesTarget = text.includes(':');
+    return namesTarget ? [{ id: fault.id, place: target }] : faultTargets(fault, spec);
+  });
 }
 
-/** Gives each fault a lab of random size, and a target that exists in that lab. */
+/**
+ * Plans the fault cases. By default every fault is tested at every target of a 3-node lab.
+ * @throws LabUsageError for an unknown fault or target
+ */
+export function faultCases(options: ScoreOptions): readonly FaultCase[] {
+  const { sample, oneTarget, drawnSizes: hasRandomSizes, draws, seed } = options;
+  let cases: readonly FaultCase[] = requestedCases(options).map(({ id, place = NO_TARGET }) => ({ id, place }));
+  if (draws > 0) cases = withRandomValues(cases, draws, seed);
+  else if (oneTarget || hasRandomSizes) cases = oneCasePerFault(cases, seed);
+  if (sample !== undefined) cases = randomSample(cases, sample, seededRandom(seed));
+  return hasRandomSizes ? withRandomSizes(cases, seed) : cases;
+}
+
+/** Whether a run can detect the fault at that target. A fault of a provider that no route uses is undetectable. */
+function isDetectable(targetKind: TargetKind, target: string, spec: LabSpec): boolean {
+  if (!PROVIDER_TARGET_KINDS.includes(targetKind)) return true;
+  const providerId = target.split('/').at(-1) ?? target;
+  return providersInUse(spec).has(providerId);
+}
+
+/** Gives each fault a lab of random size, and a target that exists in that lab. It tries sizes until one suits the fault. */
 function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   return cases.map(({ id }) => {
     for (;;) {
       const size = randomSize('aisbf-0.99', random, MIN_TO_COMPARE);
       const spec = narrow(labSpec(size), size);
-      // Without the dedicated test user no check writes to the database.
-      if (!spec.identities.some(({ harness }) => harness === true) || spec.routes.length < MIN_TO_COMPARE) continue;
-      const fault = findFault(id, labSpec({ nodes: DEFAULT_NODE_COUNT })).fault;
+      // Without the dedicated test user (`harness`) no check writes to the database.
+      const hasTestUser = spec.identities.some(({ harness }) => harness === true);
+      if (!hasTestUser || spec.routes.length < MIN_TO_COMPARE) continue;
+      const { fault } = findFault(id, labSpec({ nodes: DEFAULT_NODE_COUNT }));
       if (!fault.isPossible(spec)) continue;
-      const inUse = providersInUse(spec);
-      // A fault of a provider that no route uses cannot be detected.
-      const isDetectable = ({ place }: FaultCase): boolean =>
-        !PROVIDER_TARGET_KINDS.includes(fault.at) || inUse.has(place.split('/').at(-1) ?? '');
-      const possible = faultTargets(fault, spec).map(({ place = '' }) => ({ id, place }));
-      const target = pickRandomCase(possible.filter(isDetectable), id, random);
-      if (target !== undefined && (target.place !== '' || fault.at === 'none')) return { ...target, size };
+      const { at: targetKind } = fault;
+      const possible = faultTargets(fault, spec).map(({ place = NO_TARGET }) => ({ id, place }));
+      const detectable = possible.filter(({ place }) => isDetectable(targetKind, place, spec));
+      const picked = pickRandomCase(detectable, id, random);
+      if (picked === undefined) continue;
+      if (picked.place !== NO_TARGET || targetKind === 'none') return { ...picked, size };
     }
   });
 }
@@ -109,7 +138,8 @@ function pickRandomCase(cases: readonly FaultCase[], id: string, random: () => n
 
 function oneCasePerFault(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
-  return [...new Set(cases.map(({ id }) => id))].flatMap((id) => pickRandomCase(cases, id, random) ?? []);
+  const faultIds = [...new Set(cases.map(({ id }) => id))];
+  return faultIds.map((id) => pickRandomCase(cases, id, random)).filter((picked) => picked !== undefined);
 }
 
 /** Repeats each fault that has ranges `draws` times, each time with a random target and its own seed. */
@@ -119,7 +149,7 @@ function withRandomValues(cases: readonly FaultCase[], draws: number, seed: numb
   return [...ids].flatMap((id) =>
     Array.from({ length: draws }).flatMap(() => {
       const picked = pickRandomCase(cases, id, random);
-      return picked === undefined ? [] : { ...picked, seed: Math.floor(random() * 2 ** 31) };
+      return picked === undefined ? [] : { ...picked, seed: Math.floor(random() * SEED_LIMIT) };
     }),
   );
 }
@@ -137,6 +167,7 @@ function randomSample<T>(items: readonly T[], count: number, random: () => numbe
 const randomSubset = <T>(items: readonly T[], maxCount: number, random: () => number): readonly T[] =>
   randomSample(items, 1 + Math.floor(random() * Math.min(maxCount, items.length)), random);
 
+/** Picks a random number of nodes, and random identities and routes of the default lab. */
 function randomSize(contract: LabContract, random: () => number, minNodes = 1): LabSize {
   const spec = labSpec({ nodes: 1, contract });
   const nodes = minNodes + Math.floor(random() * (MAX_SIZE.nodes + 1 - minNodes));
@@ -147,7 +178,7 @@ function randomSize(contract: LabContract, random: () => number, minNodes = 1): 
   }
 }
 
-/** Plans healthy labs of random sizes. With fake nodes they alternate between the 2 contracts. */
+/** Plans healthy labs of random sizes. Fake nodes alternate between released (`aisbf-0.99`) and documented (`playbook`) behaviour. */
 export function healthyCases({ healthy, nodeKind, seed }: ScoreOptions): readonly HealthyCase[] {
   const random = seededRandom(seed);
   const contracts: readonly LabContract[] = nodeKind === 'fake' ? ['aisbf-0.99', 'playbook'] : ['aisbf-0.99'];

@@ -1,3 +1,4 @@
+/** Runs `aisbf-check score`, which measures how well injected faults are diagnosed, and whether healthy labs get false findings. */
 import { join } from 'node:path';
 import { knownFaults } from '../faults/registry.js';
 import type { LabOptions } from '../lab-options.js';
@@ -14,6 +15,7 @@ export interface Score {
   readonly healthy: readonly HealthyOutcome[];
 }
 
+/** Callbacks for the number of planned cases, and for each case that has finished. */
 export interface ScoreProgress {
   planned(faults: number, healthy: number): void;
   fault(outcome: FaultOutcome): void;
@@ -35,7 +37,7 @@ function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOpt
 /** The number of extra labs for slow faults, whose diagnosis takes minutes but uses almost no CPU. */
 const maxSlowLabs = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
 
-/** Whether the diagnosis of this fault mostly waits. */
+/** Whether the diagnosis of this fault spends most of its time waiting for timeouts. */
 export const isSlowFault = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
 
 /** Runs the fault cases and then the healthy ones. Each worker reuses one lab with its own random names. The signal stops it early. */
@@ -51,6 +53,7 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
   const healthyQueue = healthyLabs.map((healthyCase, position) => ({ healthyCase, position }));
 
   async function runFaults(queue: typeof numberedFaults, workerIndex: number): Promise<void> {
+    // `disguise` gives the lab's nodes, identities and routes random names, to show that no diagnosis depends on names.
     const defaultLab = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + workerIndex } };
     await using reusableLab = new ReusableLab(defaultLab);
     await drainQueue(queue, signal, async ({ fault, position }) => {
@@ -78,6 +81,7 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
     ...Array.from({ length: options.jobs }, (_, index) => runWorker(index)),
     ...Array.from({ length: slowLabs }, (_, index) => runFaults(slowQueue, options.jobs + index)),
   ]);
+  // After an abort, the array has holes for the cases that did not run.
   return { faults: faults.filter((outcome) => outcome !== undefined), healthy };
 }
 
@@ -93,7 +97,8 @@ async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOp
 async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
     const outcome = await scoreFault(await reusableLab.get(), fault, options);
-    if (!outcome.healed) await reusableLab.drop();
+    const { healed: wasReverted } = outcome;
+    if (!wasReverted) await reusableLab.drop();
     return outcome;
   } catch (error) {
     await reusableLab.drop();

@@ -9,6 +9,7 @@ import { judgeFault } from './judge-fault.js';
 import type { ScoreOptions } from './plan.js';
 import { storeFault } from './stored-faults.js';
 
+/** The outcome before anything has succeeded: the fault is not yet injected (`inForce`), diagnosed correctly or reverted (`healed`). */
 const MISSED = {
   inForce: false,
   detected: false,
@@ -48,12 +49,15 @@ export async function scoreFault(
   const { id, place: target, seed, size } = fault;
   const startedAt = performance.now();
   const seconds = (): number => Math.round((performance.now() - startedAt) / 100) / 10;
-  const definition = findFault({ id, ...(target === '' ? {} : { place: target }) }, lab.spec).fault;
+  const request = target === '' ? { id } : { id, place: target };
+  const { fault: definition } = findFault(request, lab.spec);
   const random = seed === undefined ? undefined : seededRandom(seed);
+  // This binds the fault to its target, and picks the values of its numeric parameters (`drawn`).
   const targeted = definition.on(lab, target, random);
   const faultCase = { id, place: target, ...omitUndefined({ size }) };
   let outcome: FaultOutcome = { ...faultCase, ...MISSED, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
+    // `withFaults` injects the fault before the callback and reverts it afterwards. It throws if either step has no effect.
     await withFaults([targeted], async () => {
       const record = records === undefined ? undefined : await storeFault(records, fault, targeted.expected);
       const document = await diagnoseLab(lab, { record, otherClients, completions });

@@ -5,19 +5,22 @@ import { startLab } from '../start-lab.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
 import { type DiagnoseOptions, diagnoseLab } from './diagnose-lab.js';
 
-const { factor, level } = suspect.setting('identities');
+/** The suspect of the finding that the cluster file declares no user. `factor` is a suspect's kind, and `level` its name. */
+const MISSING_USER_SUSPECT = suspect.setting('identities');
 
 /**
- * Lists the false positives of a healthy lab. A lab without a user never needs the database, so its run must report that the cluster file
- * declares no user, and nothing else.
+ * Lists the false positives of a healthy lab. Normally every finding is one. A lab without a user is the exception: its database cannot
+ * be tested, so its run must report that no user is declared.
  *
  * @returns the titles of the false findings, plus a note if that expected finding is missing
  */
 export function falseAlarmsIn(findings: Document['findings'], hasUser: boolean): readonly string[] {
-  const reportsMissingUser = ({ culprits }: Document['findings'][number]): boolean =>
-    culprits.length === 1 && culprits.every((culprit) => culprit.factor === factor && culprit.level === level);
-  const titles = findings.filter((finding) => hasUser || !reportsMissingUser(finding)).map(({ title }) => title);
-  return hasUser || findings.some(reportsMissingUser) ? titles : [...titles, 'nothing says that no user is declared'];
+  const reportsMissingUser = ({ culprits: suspects }: Document['findings'][number]): boolean =>
+    suspects.length === 1 &&
+    suspects.every(({ factor, level }) => factor === MISSING_USER_SUSPECT.factor && level === MISSING_USER_SUSPECT.level);
+  if (hasUser) return findings.map(({ title }) => title);
+  const titles = findings.filter((finding) => !reportsMissingUser(finding)).map(({ title }) => title);
+  return findings.some(reportsMissingUser) ? titles : [...titles, 'nothing says that no user is declared'];
 }
 
 /** Starts a healthy lab, diagnoses it and reports any false positives. Never rejects. */

@@ -1,3 +1,8 @@
+/**
+ * Formats the result of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. An outcome says
+ * whether the fault took effect (`inForce`), and whether the diagnosis had the right suspects (`culprit`), part of the system (`layer`)
+ * and repair (`fix`). `falseBlame` counts the wrong findings. A healthy lab is "quiet" if it has no finding.
+ */
 import { styleOf } from 'aisbf-check/commands';
 import Table from 'cli-table3';
 import { caseName, type FaultOutcome, type HealthyOutcome, isQuiet, isRight } from './case.js';
@@ -29,28 +34,26 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   return table.toString();
 }
 
-function missText(outcome: FaultOutcome): readonly string[] {
-  const { failed, found, healed: reverted, symptom, exitCode } = outcome;
-  const problems = [
-    symptom ? '' : 'another symptom',
-    exitCode ? '' : 'another exit code',
-    reverted ? '' : 'still in force after the revert',
-  ];
-  const why = failed ?? [`found: ${found.join('; ') || 'nothing'}`, ...problems.filter((text) => text !== '')].join(' | ');
-  return [`  ✗ ${caseName(outcome)}  ${why}`];
+/** Describes a fault that was not diagnosed correctly. */
+function missText(outcome: FaultOutcome): string {
+  const { failed: error, found, healed: reverted, symptom: hasRightSymptom, exitCode: hasRightExitCode } = outcome;
+  const details = [`found: ${found.join('; ') || 'nothing'}`];
+  if (!hasRightSymptom) details.push('another symptom');
+  if (!hasRightExitCode) details.push('another exit code');
+  if (!reverted) details.push('still in force after the revert');
+  return `  ✗ ${caseName(outcome)}  ${error ?? details.join(' | ')}`;
 }
 
 function describeLab({ options: { nodes, contract, identities, routes } }: HealthyOutcome): string {
   return `${contract}, ${nodes} nodes, identities ${identities.join(' ')}, routes ${routes.join(' ')}`;
 }
 
-const alarmText = (outcome: HealthyOutcome): readonly string[] => [
-  `  ✗ ${describeLab(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`,
-];
+/** Describes a healthy lab that had findings or did not start. */
+const alarmText = (outcome: HealthyOutcome): string => `  ✗ ${describeLab(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`;
 
 const share = (count: number, total: number): string => `${count} of ${total}`;
 
-/** Sums up the outcomes of a score. */
+/** Counts the outcomes, in total and for each criterion. */
 export function totals({ faults, healthy }: Score) {
   return {
     faults: faults.length,
@@ -73,19 +76,17 @@ export function scoreText(score: Score, color: boolean): string {
   const { faults, healthy } = score;
   const sums = totals(score);
   const faultCount = sums.faults;
-  const misses = faults.filter((one) => !isRight(one)).flatMap(missText);
-  const alarms = healthy.filter((one) => !isQuiet(one)).flatMap(alarmText);
-  const lines = [
-    ...(faultCount === 0 ? [] : [faultTable(faults, color)]),
-    ...(misses.length === 0 ? [] : ['', 'Misses:', ...misses]),
-    ...(alarms.length === 0 ? [] : ['', 'Healthy labs that were not quiet:', ...alarms]),
-    '',
-    ...(faultCount === 0
-      ? []
-      : [
-          `faults: ${share(sums.right, faultCount)} right; in force ${sums.inForce}, detected ${sums.detected}, culprit ${sums.culprit}, layer ${sums.layer}, fix ${sums.fix}; false positives ${sums.falseBlame}`,
-        ]),
-    ...(sums.healthy === 0 ? [] : [`healthy labs: ${share(sums.quiet, sums.healthy)} quiet; false alarms ${sums.falseAlarms}`]),
-  ];
+  const misses = faults.filter((outcome) => !isRight(outcome)).map(missText);
+  const alarms = healthy.filter((outcome) => !isQuiet(outcome)).map(alarmText);
+  const lines: string[] = [];
+  if (faultCount > 0) lines.push(faultTable(faults, color));
+  if (misses.length > 0) lines.push('', 'Misses:', ...misses);
+  if (alarms.length > 0) lines.push('', 'Healthy labs that were not quiet:', ...alarms);
+  lines.push('');
+  if (faultCount > 0) {
+    const criteria = `in force ${sums.inForce}, detected ${sums.detected}, culprit ${sums.culprit}, layer ${sums.layer}, fix ${sums.fix}`;
+    lines.push(`faults: ${share(sums.right, faultCount)} right; ${criteria}; false positives ${sums.falseBlame}`);
+  }
+  if (sums.healthy > 0) lines.push(`healthy labs: ${share(sums.quiet, sums.healthy)} quiet; false alarms ${sums.falseAlarms}`);
   return `${lines.join('\n')}\n`;
 }

@@ -1,3 +1,4 @@
+/** Writes and reads the folder of `aisbf-check score --records`. It holds a run record and an expected finding for each injected fault. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type RunRecord, readRecord } from 'aisbf-check';
@@ -8,10 +9,12 @@ import type { FaultCase } from './case.js';
 
 export const storedFaultSchema = z.object({
   id: z.string(),
+  /** The fault's target, such as a node's id. */
   place: z.string(),
   expected: z.object({
     symptom: z.string().nullable(),
     layer: z.string(),
+    /** The suspects, each with a kind (`factor`, such as `node`) and a name (`level`). */
     culprits: z.array(z.object({ factor: z.string(), level: z.string() })),
     fix: z.string(),
     exitCode: z.union([z.literal(0), z.literal(1)]),
@@ -30,7 +33,8 @@ export interface StoredFault {
 
 /** Writes a fault's expected finding into the folder, and returns the path for its run record. */
 export async function storeFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
-  const parts = [id, target.replaceAll('/', '+'), seed ?? ''].filter((part) => part !== '');
+  // The files are named `ID@TARGET@SEED`, without the parts that the case lacks.
+  const parts = [id, target.replaceAll('/', '+'), seed].filter((part) => part !== undefined && part !== '');
   const name = join(folder, parts.join('@'));
   await mkdir(folder, { recursive: true });
   await writeFile(`${name}${EXPECTED_SUFFIX}`, `${JSON.stringify({ id, place: target, expected }, null, 2)}\n`);
@@ -54,6 +58,8 @@ export async function* readStoredFaults(folder: string): AsyncIterable<StoredFau
     if (!files.includes(record)) continue;
     const run = await readRecord(join(folder, record));
     // A run that was killed is incomplete, so it is skipped.
-    if (run.ended !== undefined) yield { ...storedFaultSchema.parse(JSON.parse(await readFile(join(folder, name), 'utf8'))), record: run };
+    if (run.ended === undefined) continue;
+    const json = await readFile(join(folder, name), 'utf8');
+    yield { ...storedFaultSchema.parse(JSON.parse(json)), record: run };
   }
 }

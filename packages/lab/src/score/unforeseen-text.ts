@@ -1,11 +1,16 @@
+/**
+ * Formats the result of `score --without-signature`, which measures how well unforeseen faults are located. Each fault is diagnosed twice:
+ * without its `own` rules (those that recognise it), and without `all` rules. A blamed component that is healthy is called `innocent`.
+ */
 import type { UnforeseenOutcome } from './without-signature.js';
 
-/** The required results in percent of the faults, with the fault's own diagnosis rules disabled and with all rules disabled. */
+/** The percentage of faults that must count as `named` and as `quiet` (see {@link UnforeseenTotals}). `undefined` means no minimum. */
 const REQUIRED_PERCENT = { own: { named: 95, quiet: 99 }, all: { named: 90, quiet: undefined } } as const;
 const ROW_LABELS = { own: 'rules that may name its finding', all: 'all rules' } as const;
 
-/** The totals of `score --without-signature`, which tests how well faults are located when the rules that know them are disabled. */
+/** The totals for one set of disabled rules. */
 export interface UnforeseenTotals {
+  /** Which rules were disabled. */
   readonly without: UnforeseenOutcome['without'];
   readonly faults: number;
   /** The number of faults whose component was named. */
@@ -21,21 +26,26 @@ export interface UnforeseenTotals {
 /** Computes the totals for both sets of disabled rules. */
 export const unforeseenTotals = (outcomes: readonly UnforeseenOutcome[]): readonly UnforeseenTotals[] =>
   (['own', 'all'] as const).map((without) => {
-    const rowOutcomes = outcomes.filter((one) => one.without === without);
-    const count = (isCounted: (outcome: UnforeseenOutcome) => boolean): number => rowOutcomes.filter(isCounted).length;
-    const [named, quiet] = [count((one) => one.named), count(({ innocent }) => innocent.length === 0)];
-    const reaches = (part: number, percent: number | undefined): boolean => part * 100 >= (percent ?? 0) * rowOutcomes.length;
-    const isEnough = reaches(named, REQUIRED_PERCENT[without].named) && reaches(quiet, REQUIRED_PERCENT[without].quiet);
-    return { without, faults: rowOutcomes.length, named, offered: count((one) => one.offered), quiet, isEnough };
+    const rowOutcomes = outcomes.filter((outcome) => outcome.without === without);
+    const faults = rowOutcomes.length;
+    const named = rowOutcomes.filter((outcome) => outcome.named).length;
+    const offered = rowOutcomes.filter((outcome) => outcome.offered).length;
+    const quiet = rowOutcomes.filter((outcome) => outcome.innocent.length === 0).length;
+    const reaches = (count: number, minPercent = 0): boolean => count * 100 >= minPercent * faults;
+    const required = REQUIRED_PERCENT[without];
+    const isEnough = reaches(named, required.named) && reaches(quiet, required.quiet);
+    return { without, faults, named, offered, quiet, isEnough };
   });
 
 const isWrong = ({ named, innocent }: UnforeseenOutcome): boolean => !named || innocent.length > 0;
 
 function missText({ id, place: target, without, named, offered, innocent, found }: UnforeseenOutcome): string {
-  const component = named ? [] : [offered ? 'the component is an alternative only' : 'the component is not named'];
-  const falsePositives = innocent.length === 0 ? [] : [`innocent: ${innocent.join(', ')}`];
-  const name = `${id}${target === '' ? '' : `:${target}`}`;
-  return `  ✗ ${name} without ${ROW_LABELS[without]}: ${[...component, ...falsePositives].join('; ')} | found: ${found.join('; ') || 'nothing'}`;
+  const problems: string[] = [];
+  if (!named) problems.push(offered ? 'the component is an alternative only' : 'the component is not named');
+  if (innocent.length > 0) problems.push(`innocent: ${innocent.join(', ')}`);
+  const name = target === '' ? id : `${id}:${target}`;
+  const findingTitles = found.join('; ') || 'nothing';
+  return `  ✗ ${name} without ${ROW_LABELS[without]}: ${problems.join('; ')} | found: ${findingTitles}`;
 }
 
 /** Formats each miss with what was found instead, followed by a Markdown table of the totals. */
@@ -49,5 +59,6 @@ export function unforeseenText(outcomes: readonly UnforeseenOutcome[]): string {
   });
   const head = ['switched off', 'component named', 'demanded', 'or among the alternatives', 'nobody innocent named', 'demanded'];
   const table = [`| ${head.join(' | ')} |`, `| ${head.map(() => '---').join(' | ')} |`, ...rows];
-  return `${[...(misses.length === 0 ? [] : ['Misses:', ...misses, '']), ...table].join('\n')}\n`;
+  const missLines = misses.length === 0 ? [] : ['Misses:', ...misses, ''];
+  return `${[...missLines, ...table].join('\n')}\n`;
 }

@@ -2,16 +2,23 @@ import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-chec
 import { type JudgedComponent, judgeComponent } from './judge-component.js';
 import { readStoredFaults, type StoredFault } from './stored-faults.js';
 
-/** The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates. */
+/**
+ * The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates.
+ * A rule recognises a pattern of test results and proposes a finding.
+ */
 export interface UnforeseenOutcome extends JudgedComponent {
   readonly id: string;
+  /** The fault's target, such as a node's id. */
   readonly place: string;
   /** Which rules were disabled: `all`, or the fault's `own` (those that can produce its finding). */
   readonly without: 'own' | 'all';
+  /** The ids of the disabled rules. */
   readonly rules: readonly string[];
+  /** The titles of the findings. */
   readonly found: readonly string[];
 }
 
+/** Diagnoses a stored run with only these rules, as of the time at which it was recorded. */
 const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
   assess(record, allChecks, { now: new Date(record.started.at), rules });
 
@@ -23,15 +30,17 @@ function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault
 
 /**
  * Diagnoses stored faults without the rules that recognise them (their "signature"). The first pass learns which findings each rule
- * proposes in any record. The second diagnoses each fault without those rules, and then without any rule.
+ * proposes, and which findings each fault causes. The second pass diagnoses each fault without its own rules, and then without any rule.
  */
 export async function* scoreWithoutSignature(folder: string): AsyncIterable<UnforeseenOutcome> {
   const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
   const findingIdsByFault = new Map<string, readonly string[]>();
   const nameOf = ({ id, place: target }: StoredFault): string => `${id}:${target}`;
   for await (const fault of readStoredFaults(folder)) {
-    const { view, document } = assessWith(fault, allRules);
-    for (const [rule, ids] of findingIdsByRule) for (const { finding } of rule.propose(view)) ids.add(finding.id);
+    const { view: testResults, document } = assessWith(fault, allRules);
+    for (const [rule, ids] of findingIdsByRule) {
+      for (const { finding } of rule.propose(testResults)) ids.add(finding.id);
+    }
     findingIdsByFault.set(
       nameOf(fault),
       findingsOfFault(document.findings, fault).map(({ id }) => id),
@@ -40,9 +49,9 @@ export async function* scoreWithoutSignature(folder: string): AsyncIterable<Unfo
   for await (const fault of readStoredFaults(folder)) {
     const ids = findingIdsByFault.get(nameOf(fault)) ?? [];
     const ownRules = allRules.filter((rule) => ids.some((id) => findingIdsByRule.get(rule)?.has(id)));
-    const enabledRules = { own: allRules.filter((rule) => !ownRules.includes(rule)), all: [] };
+    const enabledRulesWithout = { own: allRules.filter((rule) => !ownRules.includes(rule)), all: [] };
     for (const without of ['own', 'all'] as const) {
-      const { findings } = assessWith(fault, enabledRules[without]).document;
+      const { findings } = assessWith(fault, enabledRulesWithout[without]).document;
       const { id, place: target, expected } = fault;
       const disabledRuleIds = (without === 'all' ? allRules : ownRules).map((rule) => rule.id);
       yield {

@@ -1,3 +1,4 @@
+/** Defines the lab's default cluster as plain data (a `LabSpec`). */
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import type { LabContract } from '../lab-options.js';
 import type {
@@ -15,6 +16,8 @@ import type {
 const MODEL = 'chat-model';
 /** Each production node has its own address, from 127.0.1.1 to 127.0.1.100. */
 export const MAX_NODES = 100;
+const STAGING_LAST_OCTET = 200;
+/** The identities (holders of API tokens) that call the shared routes. */
 const APP_IDENTITIES: readonly string[] = ['ops', 'admin'];
 
 function node(id: string, environment: EnvironmentName, lastOctet: number): SpecNode {
@@ -26,11 +29,13 @@ function provider(id: string, type: SpecProvider['type'], path = ''): SpecProvid
   return { id, type, host, endpoint: `http://${host}${path}`, model: MODEL };
 }
 
+/** A rotation serves a model name from several providers. The first provider gets the highest weight, so nodes prefer it. */
 function rotation(id: string, ...providers: readonly string[]): SpecRotation {
   const members: SpecMember[] = providers.map((name, index) => ({ provider: name, model: MODEL, weight: index === 0 ? 10 : 5 }));
   return { id, members };
 }
 
+/** An autoselect lets the model of the provider `selector` pick one of several rotations (`choices`) for each request. */
 function autoselect(id: string, selector: string, ...choices: readonly string[]): SpecAutoselect {
   return { id, selectionModel: `${selector}/${MODEL}`, choices };
 }
@@ -39,6 +44,7 @@ function user(id: string, rest: Partial<SpecIdentity> = {}): SpecIdentity {
   return { id, name: id, kind: 'user', username: id, role: 'user', ...rest };
 }
 
+/** A route is a model name together with the identities that request it. */
 function route(id: string, model: string, identities: readonly string[]): SpecRoute {
   return { id, name: id, model, identities };
 }
@@ -59,6 +65,7 @@ const AUTOSELECTS = [
   autoselect('coding-default', 'gamma', 'coding-quick', 'coding-thorough'),
 ];
 
+/** `own` is a user's private provider, and `harness` marks the dedicated test user. */
 const IDENTITIES: readonly SpecIdentity[] = [
   { id: 'ops', name: 'ops', kind: 'global' },
   user('admin', { role: 'admin' }),
@@ -79,9 +86,9 @@ const ROUTES: readonly SpecRoute[] = [
 export interface SpecOptions {
   /** The number of production nodes, from 1 to {@link MAX_NODES}. */
   readonly nodes: number;
-  /** The default is `aisbf-0.99`. */
+  /** Whether the nodes behave as AISBF was released (`aisbf-0.99`, the default) or as it is documented (`playbook`). */
   readonly contract?: LabContract;
-  /** The default is 4000. Released nodes need more: their first call to a provider loads a library, which takes seconds on a busy machine. */
+  /** The latency limit of every route. Released nodes need more than the default, because their first provider call loads a library. */
   readonly maxLatencyMs?: number;
   /** The default is the release marked in `releases/`. */
   readonly release?: string;
@@ -94,7 +101,7 @@ export function labSpec({ nodes, contract = 'aisbf-0.99', release = DEFAULT_RELE
     contract,
     release,
     nodes: Array.from({ length: nodes }, (_, index) => node(`aisbf-${index + 1}`, 'production', index + 1)),
-    staging: node('staging-1', 'staging', 200),
+    staging: node('staging-1', 'staging', STAGING_LAST_OCTET),
     environments: {
       production: {
         name: 'production',
@@ -117,6 +124,7 @@ export function labSpec({ nodes, contract = 'aisbf-0.99', release = DEFAULT_RELE
     identities: IDENTITIES,
     stagingIdentity: { id: 'staging-ops', name: 'staging-ops', kind: 'global' },
     routes: ROUTES,
+    // Both lifetimes are in seconds.
     responseTtl: 600,
     maxResponseTtl: 900,
     maxLatencyMs,

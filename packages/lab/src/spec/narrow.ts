@@ -17,11 +17,12 @@ function assertKnownIds(kind: string, wanted: readonly string[] | undefined, kno
 }
 
 /**
- * Reduces a lab's cluster to some of its identities and routes. A route is dropped if none of its identities remains.
+ * Reduces the description of a lab's cluster (`spec`) to some of its identities (callers) and routes (the models that they request).
+ * A route is dropped if none of its identities remains.
  * @throws LabUsageError for an unknown id, or if no route remains
  */
 export function narrow(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
-  // A user's cluster file may have specs and no route.
+  // This skips the check for a remaining route below, because a user's cluster may have no routes at all.
   if (identities === undefined && routes === undefined) return spec;
   const ids = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
   assertKnownIds('identity', identities, ids(spec.identities));

@@ -9,13 +9,15 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
 }
 
 const SYLLABLES = ['ba', 'ce', 'di', 'fo', 'gu', 'ha', 'je', 'ki', 'lo', 'mu', 'na', 'pe', 'ri', 'so', 'tu', 'va', 'we', 'xi', 'zo'];
+const SYLLABLES_PER_NAME = 4;
 
 /** Creates a generator of unique names. Each begins with a letter, so that a fault can change the case of a username. */
 function createNameGenerator(random: () => number): () => string {
+  const randomSyllable = () => SYLLABLES[Math.floor(random() * SYLLABLES.length)];
   const used = new Set<string>();
   return () => {
     for (;;) {
-      const word = Array.from({ length: 4 }, () => SYLLABLES[Math.floor(random() * SYLLABLES.length)] ?? 'ba').join('');
+      const word = Array.from({ length: SYLLABLES_PER_NAME }, randomSyllable).join('');
       if (used.has(word)) continue;
       used.add(word);
       return word;

@@ -1,6 +1,6 @@
 /**
- * Describes a lab's cluster as plain data, without ports, processes or secrets. Fault targets use an item's `id`, and the cluster file
- * uses its `name`. They differ only in a lab with random names.
+ * Describes a lab's cluster as plain data (a "spec"), without ports, processes or secrets. Nodes, identities and routes have both an `id`,
+ * which faults use as their target, and a `name`, which aisbf-check sees in its cluster file. The 2 differ only in a lab with random names.
  */
 import type { LabContract } from '../lab-options.js';
 
@@ -36,18 +36,21 @@ export interface SpecProvider {
   readonly otherModels?: readonly string[];
 }
 
+/** One provider of a rotation. */
 export interface SpecMember {
   readonly provider: string;
   readonly model: string;
-  /** Released nodes treat it as a priority, not a share: they call the highest, and the others only if it fails. */
+  /** Released AISBF treats the weight as a priority: it calls the member with the highest, and the others only if that one fails. */
   readonly weight: number;
 }
 
+/** A model name that AISBF serves from a weighted list of providers. */
 export interface SpecRotation {
   readonly id: string;
   readonly members: readonly SpecMember[];
 }
 
+/** A model name for which another model picks the rotation to use. */
 export interface SpecAutoselect {
   readonly id: string;
   /** The model that makes the choice, as `provider/model`. */
@@ -56,6 +59,7 @@ export interface SpecAutoselect {
   readonly choices: readonly string[];
 }
 
+/** A caller with an API token, which is either global or belongs to a user. */
 export interface SpecIdentity {
   readonly id: string;
   readonly name: string;
@@ -63,7 +67,7 @@ export interface SpecIdentity {
   /** Only user identities have one. */
   readonly username?: string;
   readonly role?: 'user' | 'admin';
-  /** The scope of the identity's token. The default is `both`. */
+  /** The interfaces for which the token is valid. The default is `both`. */
   readonly scope?: 'api' | 'mcp' | 'both';
   /** Marks the dedicated test user. */
   readonly harness?: boolean;
@@ -71,6 +75,7 @@ export interface SpecIdentity {
   readonly own?: SpecProvider;
 }
 
+/** A model name together with the identities that request it. */
 export interface SpecRoute {
   readonly id: string;
   readonly name: string;
@@ -81,7 +86,9 @@ export interface SpecRoute {
 }
 
 export interface LabSpec {
+  /** The cluster's name. */
   readonly cluster: string;
+  /** Whether the nodes behave as AISBF was released or as it is documented. */
   readonly contract: LabContract;
   readonly release: string;
   readonly nodes: readonly SpecNode[];

@@ -10,7 +10,7 @@ import type { MysqlProgram } from './mysql-program.js';
 export async function dataTemplate(program: MysqlProgram, labDir: string): Promise<string> {
   const user = process.getuid?.() ?? 0;
   const cached = join(dirname(labDir), `aisbf-check-cache-${user}-${program.version.replaceAll(/[^\w.-]/g, '_')}`);
-  if (isFolderOf(user, cached)) return cached;
+  if (isFolderOwnedBy(user, cached)) return cached;
   const draft = join(labDir, `template-${process.hrtime.bigint()}`);
   const tmpDir = `${draft}.tmp`;
   await mkdir(tmpDir, { recursive: true });
@@ -24,18 +24,19 @@ export async function dataTemplate(program: MysqlProgram, labDir: string): Promi
     return cached;
   } catch {
     // Another process was faster, or another user owns that name. In the second case this lab uses its own draft.
-    return isFolderOf(user, cached) ? cached : draft;
+    return isFolderOwnedBy(user, cached) ? cached : draft;
   }
 }
 
+/** Replaces a server's data folder with a copy of the template. */
 export async function copyTemplate(template: string, dataDir: string): Promise<void> {
   // An earlier server of the same name may have left state, such as its replication settings, that this one would resume.
   await rm(dataDir, { recursive: true, force: true });
   await cp(template, dataDir, { recursive: true });
 }
 
-/** Checks the owner too, because any user can create a folder of that name in a shared temporary folder. */
-function isFolderOf(user: number, path: string): boolean {
+/** Whether the path is a folder that this user owns. The owner matters, because anyone can create a folder in a shared location. */
+function isFolderOwnedBy(user: number, path: string): boolean {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   return stat?.isDirectory() === true && stat.uid === user;
 }

@@ -40,11 +40,13 @@ const READY_TIMEOUT_MS = 30_000;
 
 /**
  * Starts a database server on loopback with its own data folder. It does not resolve host names, so accounts must be created for `'%'`.
+ * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
  * @throws with what to install if no server program is found, or with the server's last log lines
  */
 export async function startMariadb(warden: Warden, options: MariadbOptions): Promise<Mariadb> {
   const { name } = options;
   const program = await findMysqlProgram(options.program);
+  // The port stays reserved until the lab ends, so that the server can be restarted on it.
   const hold = await holdPort(options.port);
   warden.onRelease(hold.release);
   const folder = join(warden.dir, name);

@@ -3,6 +3,7 @@ import { findBinary } from './find-binary.js';
 
 /** An installed MariaDB or MySQL server program. */
 export interface MysqlProgram {
+  /** The path of the server's executable. */
   readonly server: string;
   /** The version that the server reports, such as `10.11.19-MariaDB`. */
   readonly version: string;
@@ -12,7 +13,7 @@ export interface MysqlProgram {
 }
 
 /** Both servers refuse to run as root without this option, and other users may not pass it. */
-const asUser = process.getuid?.() === 0 ? ['--user=root'] : [];
+const runAsRootArgs = process.getuid?.() === 0 ? ['--user=root'] : [];
 const SMALL_LOG = '--innodb-log-file-size=8M';
 
 /**
@@ -36,7 +37,7 @@ function mariadb(server: string, version: string): MysqlProgram {
   return {
     server,
     version,
-    serverArgs: [...asUser, SMALL_LOG],
+    serverArgs: [...runAsRootArgs, SMALL_LOG],
     async initialise(dataDir, tmpDir) {
       const installer = findBinary('mariadb-install-db') ?? findBinary('mysql_install_db');
       if (installer === undefined) {
@@ -49,7 +50,7 @@ function mariadb(server: string, version: string): MysqlProgram {
         '--skip-test-db',
         `--tmpdir=${tmpDir}`,
         SMALL_LOG,
-        ...asUser,
+        ...runAsRootArgs,
       ]);
     },
   };
@@ -59,9 +60,9 @@ function mysql(server: string, version: string): MysqlProgram {
   return {
     server,
     version,
-    serverArgs: [...asUser, '--mysqlx=OFF', '--loose-innodb-redo-log-capacity=8M'],
+    serverArgs: [...runAsRootArgs, '--mysqlx=OFF', '--loose-innodb-redo-log-capacity=8M'],
     async initialise(dataDir, tmpDir) {
-      await execa(server, ['--no-defaults', '--initialize-insecure', `--datadir=${dataDir}`, `--tmpdir=${tmpDir}`, ...asUser]);
+      await execa(server, ['--no-defaults', '--initialize-insecure', `--datadir=${dataDir}`, `--tmpdir=${tmpDir}`, ...runAsRootArgs]);
     },
   };
 }

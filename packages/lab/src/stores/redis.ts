@@ -36,6 +36,7 @@ const READY_TIMEOUT_MS = 15_000;
 
 /**
  * Starts a Redis server on loopback that keeps nothing on disk.
+ * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
  * @throws with what to install if no server program is found, or with the server's last log lines
  */
 export async function startRedis(warden: Warden, options: RedisOptions): Promise<RedisServer> {
@@ -44,6 +45,7 @@ export async function startRedis(warden: Warden, options: RedisOptions): Promise
   if (program === undefined) {
     throw new Error('Failed to find a Redis server: redis-server is not in PATH or /usr/bin. Please install redis-server.');
   }
+  // The port stays reserved until the lab ends, so that the server can be restarted on it.
   const hold = await holdPort(options.port);
   warden.onRelease(hold.release);
   const { port } = hold;

@@ -3,34 +3,41 @@ import type { Expected } from '../../lab.js';
 import type { Variation } from '../../variations/variation.js';
 import { judgeFault } from '../judge-fault.js';
 
+/** The exit codes of a diagnosis that found a problem, and of one that reached no conclusion. */
+const EXIT_PROBLEM_FOUND = 1;
+const EXIT_INCONCLUSIVE = 2;
+
 /**
- * The possible results of a case. `accused` means a finding that neither the variation nor the fault explains. `missed` means that the
- * fault or a required warning was not reported correctly. `not-run` means that the lab failed, which never counts as a pass.
+ * The possible results of diagnosing a variation: a healthy cluster of an unusual form, alone or with an injected fault.
+ * - `accused`: there is a finding that neither the variation nor the fault explains.
+ * - `missed`: the fault or a required warning was not reported correctly.
+ * - `not-run`: the lab failed, which never counts as a pass.
  */
 export const RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run'] as const;
 export type VariationResult = (typeof RESULTS)[number];
 
 /**
- * Scores the diagnosis of a variation (a healthy cluster of an unusual form), alone or with a fault.
- * The variation's `says` is the id of a warning that must be reported, and `maySay` of one that is allowed.
+ * Scores the diagnosis of a variation. A variation may name a warning that must be reported, or one that is allowed.
+ * @param fault the finding that the injected fault should cause, if there is a fault
  */
 export function judgeVariation(
   { findings, exitCode }: Pick<Document, 'findings' | 'exitCode'>,
-  { says, maySay }: Pick<Variation, 'says' | 'maySay'>,
+  { says: requiredWarningId, maySay: allowedWarningId }: Pick<Variation, 'says' | 'maySay'>,
   fault?: Expected,
 ): VariationResult {
-  const isExpectedWarning = ({ id, severity }: Finding): boolean =>
-    id === (says ?? maySay) && severity !== 'error' && severity !== 'critical';
+  const warningId = requiredWarningId ?? allowedWarningId;
+  const isExpectedWarning = ({ id, severity }: Finding): boolean => id === warningId && severity !== 'error' && severity !== 'critical';
   const warning = findings.find(isExpectedWarning);
   const others = findings.filter((finding) => finding !== warning);
   if (fault === undefined) {
-    if (others.length > 0 || exitCode === 1) return 'accused';
-    if (exitCode === 2) return 'inconclusive';
-    return says !== undefined && warning === undefined ? 'missed' : 'right';
+    if (others.length > 0 || exitCode === EXIT_PROBLEM_FOUND) return 'accused';
+    if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
+    return requiredWarningId !== undefined && warning === undefined ? 'missed' : 'right';
   }
-  const judged = judgeFault({ findings: others, exitCode }, fault);
-  if (judged.falseBlame > 0) return 'accused';
-  if (exitCode === 2) return 'inconclusive';
+  const { falseBlame: falsePositives, ...isCorrect } = judgeFault({ findings: others, exitCode }, fault);
+  if (falsePositives > 0) return 'accused';
+  if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
   // The symptom is not compared, because what clients notice of a fault depends on the balancer.
-  return judged.culprit && judged.layer && judged.fix && judged.exitCode ? 'right' : 'missed';
+  const isRightFinding = isCorrect.culprit && isCorrect.layer && isCorrect.fix;
+  return isRightFinding && isCorrect.exitCode ? 'right' : 'missed';
 }

@@ -6,20 +6,25 @@ import { findVariation } from '../../variations/registry.js';
 import { judgeVariation, RESULTS, type VariationResult } from './judge-variation.js';
 import { type VariationCase, variationCaseName } from './plan.js';
 
+/** The exit code of a diagnosis that reached no conclusion. */
+const EXIT_INCONCLUSIVE = 2;
+
 /** The result of diagnosing a variation (a healthy cluster of an unusual form), alone or with a fault. */
 export interface VariationOutcome extends VariationCase {
   readonly result: VariationResult;
+  /** The random values of the variation's numeric parameters. */
   readonly drawn: Drawn;
   /** The diagnosis's exit code and findings as text, or the error if there was no diagnosis. */
   readonly said: readonly string[];
 }
 
+/** Scores a diagnosis (`document`). `fault` is the finding that the injected fault should cause, if there is a fault. */
 export function outcomeOf(variationCase: VariationCase, document: Document, fault: Expected | undefined): VariationOutcome {
   const variation = findVariation(variationCase.variation);
   const summary = [
     `exit code ${document.exitCode}`,
     ...document.findings.map(({ severity, id, title }) => `${severity} ${id}: ${title}`),
-    ...(document.exitCode === 2 ? document.inconclusive.map(({ check, reason }) => `${check}: ${reason}`) : []),
+    ...(document.exitCode === EXIT_INCONCLUSIVE ? document.inconclusive.map(({ check, reason }) => `${check}: ${reason}`) : []),
   ];
   return {
     ...variationCase,
@@ -29,6 +34,7 @@ export function outcomeOf(variationCase: VariationCase, document: Document, faul
   };
 }
 
+/** Returns the outcome of a case whose lab failed. */
 export const notRun = (variationCase: VariationCase, error: unknown): VariationOutcome => ({
   ...variationCase,
   result: 'not-run',
@@ -39,7 +45,8 @@ export const notRun = (variationCase: VariationCase, error: unknown): VariationO
 /** Formats an outcome as one line: the case, its random values and, if it is wrong, the diagnosis. */
 export function outcomeText(outcome: VariationOutcome): string {
   const values = Object.entries(outcome.drawn).map(([name, value]) => `${name} ${value}`);
-  const name = `${variationCaseName(outcome)}${values.length === 0 ? '' : ` [${values.join(', ')}]`}`;
+  const caseName = variationCaseName(outcome);
+  const name = values.length === 0 ? caseName : `${caseName} [${values.join(', ')}]`;
   return outcome.result === 'right' ? `✓ ${name}` : `✗ ${name} ${outcome.result}: ${outcome.said.join(' | ')}`;
 }
 
@@ -48,6 +55,7 @@ const countResults = (outcomes: readonly VariationOutcome[]): Readonly<Record<st
   ...Object.fromEntries(RESULTS.map((result) => [result, outcomes.filter((one) => one.result === result).length])),
 });
 
+/** Counts the results, separately for variations `alone` and for `pairs` of a variation and a fault. */
 export const variationTotals = (outcomes: readonly VariationOutcome[]) => ({
   alone: countResults(outcomes.filter(({ fault }) => fault === undefined)),
   pairs: countResults(outcomes.filter(({ fault }) => fault !== undefined)),

@@ -12,28 +12,37 @@ import type { FaultCase } from '../case.js';
 /** One case of `score --variations`: a variation (a healthy cluster of an unusual form), alone or paired with a fault. */
 export interface VariationCase {
   readonly variation: string;
-  /** The seed for the values of the variation's ranges. */
+  /** The seed for the variation's numeric parameters. */
   readonly seed: number;
+  /** The fault's id and its target (`place`), such as a node. */
   readonly fault?: Pick<FaultCase, 'id' | 'place'> | undefined;
 }
 
+/** The settings of `aisbf-check score --variations`. */
 export interface VariationPlan {
   readonly nodeKind: NodeKindName;
   readonly seed: number;
-  /** The ids to test. An empty list means all that the node kind supports. */
+  /** The ids of the variations to test. An empty list means all that the node kind supports. */
   readonly variations: readonly string[];
   /** The size of a random sample of the variations. */
   readonly sample?: number | undefined;
   /** The faults for the pairs, as `ID` or `ID:TARGET`. An empty list means all faults. */
   readonly faults: readonly string[];
+  /** The most pairs of a variation and a fault to test. */
   readonly pairs: number;
 }
 
-/** Returns a case's name, which its files also use. */
-export const variationCaseName = ({ variation, fault }: Omit<VariationCase, 'seed'>): string =>
-  fault === undefined ? variation : `${variation}+${fault.id}${fault.place && `@${fault.place.replaceAll('/', '+')}`}`;
+/** Returns a case's name, which its files also use: `VARIATION`, `VARIATION+FAULT` or `VARIATION+FAULT@TARGET`. */
+export function variationCaseName({ variation, fault }: Omit<VariationCase, 'seed'>): string {
+  if (fault === undefined) return variation;
+  const targetSuffix = fault.place === '' ? '' : `@${fault.place.replaceAll('/', '+')}`;
+  return `${variation}+${fault.id}${targetSuffix}`;
+}
 
-/** Derives a pseudo-random number from names alone, so that a new variation or fault does not change a seed's other cases or their records. */
+/**
+ * Derives a pseudo-random 31-bit number from the names alone.
+ * With a shared random generator, adding a variation or fault would change all other cases and invalidate their stored records.
+ */
 const hashToNumber = (...names: readonly (string | number)[]): number =>
   createHash('sha256').update(names.join(' ')).digest().readUInt32BE() >>> 1;
 
@@ -44,14 +53,19 @@ function shuffleByHash<T extends { readonly id: string }>(items: readonly T[], .
 
 /** Returns the faults that must still be found together with a variation, in random order and each at a random target. */
 function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: VariationPlan): readonly FaultCase[] {
-  const { sameAs = [], masks = [], excludes = [] } = variation;
-  const spec = labSpec({ nodes: 3 });
-  const possible = (faults.length > 0 ? faults : allFaults.map(({ id }) => id)).flatMap((text) => {
-    const { fault, place } = findFault(text, spec);
-    if (isFaultListed(fault, [...sameAs, ...masks, ...excludes]) || !allFaults.includes(fault)) return [];
-    if (nodeKind === 'real' && !fault.released) return [];
-    const targets = text.includes(':') ? [place] : faultTargets(fault, spec).map((one) => one.place);
-    return { id: fault.id, place: targets[hashToNumber(seed, variation.id, fault.id, 'target') % targets.length] ?? '' };
+  const { sameAs: indistinguishable = [], masks: invisible = [], excludes: impossible = [] } = variation;
+  const incompatibleIds = [...indistinguishable, ...invisible, ...impossible];
+  const cluster = labSpec({ nodes: 3 });
+  const requested = faults.length > 0 ? faults : allFaults.map(({ id }) => id);
+  const possible = requested.flatMap((text) => {
+    const { fault, place: requestedTarget } = findFault(text, cluster);
+    if (isFaultListed(fault, incompatibleIds) || !allFaults.includes(fault)) return [];
+    const { released: worksOnRealNodes } = fault;
+    if (nodeKind === 'real' && !worksOnRealNodes) return [];
+    const targets = text.includes(':') ? [requestedTarget] : faultTargets(fault, cluster).map(({ place }) => place);
+    const targetIndex = hashToNumber(seed, variation.id, fault.id, 'target') % targets.length;
+    // A fault that takes no target has an empty `place`.
+    return { id: fault.id, place: targets[targetIndex] ?? '' };
   });
   return shuffleByHash(possible, seed, variation.id);
 }
@@ -67,15 +81,12 @@ export function variationCases(plan: VariationPlan): readonly VariationCase[] {
       ? [...new Set(variations)].map(findVariation)
       : allVariations.filter(({ fakeOnly }) => !fakeOnly || nodeKind === 'fake');
   const sampled = shuffleByHash(wanted, seed).slice(0, sample);
-  const alone = wanted.filter((one) => sampled.includes(one)).map(({ id }) => ({ variation: id }));
+  const alone = wanted.filter((variation) => sampled.includes(variation)).map(({ id }) => ({ variation: id }));
+  // `round` is 0 for each variation's first fault, 1 for its second, and so on.
   const paired = sampled.flatMap((variation) =>
     compatibleFaults(variation, plan).map((fault, round) => ({ round, pair: { variation: variation.id, fault } })),
   );
-  const cases = [
-    ...alone,
-    ...sortBy(paired, ['round'])
-      .slice(0, pairs)
-      .map(({ pair }) => pair),
-  ];
-  return cases.map((one) => ({ ...one, seed: hashToNumber(seed, variationCaseName(one), 'values') }));
+  const chosenPairs = sortBy(paired, ['round']).slice(0, pairs);
+  const cases = [...alone, ...chosenPairs.map(({ pair }) => pair)];
+  return cases.map((unseeded) => ({ ...unseeded, seed: hashToNumber(seed, variationCaseName(unseeded), 'values') }));
 }

@@ -1,3 +1,4 @@
+/** Runs one case of `score --variations`: a variation (an unusual but healthy change to the cluster), alone or with a fault. */
 import type { RunChecksResult } from 'aisbf-check';
 import { findFault } from '../../faults/find-fault.js';
 import { withFaults } from '../../faults/with-faults.js';
@@ -11,9 +12,12 @@ import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 import type { StoredCases } from './stored-cases.js';
 
+const EXIT_INCONCLUSIVE = 2;
+
 /** Whether the run was inconclusive because the machine was too busy. A user would repeat such a run. */
-const wasTooBusy = ({ document, view }: RunChecksResult): boolean =>
-  document.exitCode === 2 && view.cells.some(({ verdict }) => verdict.data['because'] === 'busy');
+function wasTooBusy({ document, view: { cells: testResults } }: RunChecksResult): boolean {
+  return document.exitCode === EXIT_INCONCLUSIVE && testResults.some(({ verdict }) => verdict.data['because'] === 'busy');
+}
 
 const MAX_RUNS = 3;
 
@@ -23,17 +27,26 @@ async function retryWhileBusy(run: () => Promise<RunChecksResult>): Promise<RunC
   return result;
 }
 
+/** Returns the case's fault, bound to its target in this lab, or undefined if the case has no fault. */
+function targetedFaultOf(lab: Lab, { fault }: VariationCase) {
+  if (fault === undefined) return undefined;
+  const { id, place: target } = fault;
+  return findFault(id, lab.spec).fault.on(lab, target);
+}
+
+/** Injects the case's fault, diagnoses the lab and reverts the fault. With `storedCases`, the run is also saved to disk. */
 function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {
-  const fault = variationCase.fault && findFault(variationCase.fault.id, lab.spec).fault.on(lab, variationCase.fault.place);
+  const fault = targetedFaultOf(lab, variationCase);
   const runAndJudge = async () => {
     const result = await retryWhileBusy(async () => checkLab(lab, { record: await storedCases?.begin(variationCase) }));
     await storedCases?.finish(variationCase, fault?.expected);
     return outcomeOf(variationCase, result.document, fault?.expected);
   };
+  // A variation can look like the fault, so `withFaults` must not verify that the fault is absent before and after.
   return withFaults(fault === undefined ? [] : [fault], runAndJudge, { provesAbsence: false });
 }
 
-/** Applies a variation (a healthy change to the cluster), injects its fault, runs the diagnosis and reverts both. A lab failure gives `not-run`. */
+/** Applies the variation, diagnoses the lab and reverts the variation. If the lab fails, the result is `not-run`. */
 export async function runCase(
   reusableLab: ReusableLab,
   variationCase: VariationCase,
@@ -41,6 +54,7 @@ export async function runCase(
 ): Promise<VariationOutcome> {
   const variation = findVariation(variationCase.variation);
   try {
+    // Some variations cannot be applied to a running lab, and need a new one.
     if (variation.ownLab !== undefined) {
       await using newLab = await startLab({ ...reusableLab.options, variation: { id: variation.id, seed: variationCase.seed } });
       return await diagnose(newLab, variationCase, storedCases);

@@ -9,12 +9,17 @@ import type { StoredCases } from './stored-cases.js';
 interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
   /** The number of labs that run at once. */
   readonly jobs: number;
+  /** The folder in which the runs are saved, if any. */
   readonly kept: StoredCases | undefined;
   readonly signal: AbortSignal;
+  /** Is called after each case. */
   done(outcome: VariationOutcome): void;
 }
 
-/** Runs the cases of `score --variations`. Each worker reuses one lab with its own random names. Slow faults come last. */
+/**
+ * Runs the cases of `score --variations`, each a healthy but unusual cluster, alone or with a fault. Slow faults come last.
+ * Each worker reuses one lab, whose components get random names (`disguise`).
+ */
 export async function runCases(cases: readonly VariationCase[], { nodeKind, seed, jobs, kept, signal, done }: RunOptions): Promise<void> {
   const queue = sortBy(cases, [({ fault }) => fault !== undefined && isSlowFault(fault)]);
   async function worker(index: number): Promise<void> {

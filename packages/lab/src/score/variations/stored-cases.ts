@@ -33,7 +33,10 @@ async function writeJsonAtomically(file: string, value: unknown): Promise<void> 
   await rename(`${file}.part`, file);
 }
 
-/** The `--records` folder of `score --variations`. It stores the plan and, for each finished case, the run record and the expected finding. */
+/**
+ * The `--records` folder of `score --variations`, whose cases are healthy but unusual clusters, alone or with a fault.
+ * The folder stores the command's settings (the plan) and, for each finished case, the run record and the expected finding.
+ */
 export class StoredCases {
   readonly #folder: string;
 
@@ -57,6 +60,7 @@ export class StoredCases {
     return this.#file(variationCase, 'ndjson');
   }
 
+  /** Marks the case as finished by writing a list with its fault and expected finding. The list is empty for a case without a fault. */
   finish(variationCase: VariationCase, expected: Expected | undefined): Promise<void> {
     return writeJsonAtomically(
       this.#file(variationCase, 'expected.json'),
@@ -64,12 +68,14 @@ export class StoredCases {
     );
   }
 
-  /** Judges the case's stored record with the current checks and rules. Returns undefined if the case was not finished. */
+  /** Diagnoses the case's stored run again with the current code, and scores the result. Returns undefined for an unfinished case. */
   async judge(variationCase: VariationCase): Promise<VariationOutcome | undefined> {
     const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(storedFaultSchema));
     const record = this.#file(variationCase, 'ndjson');
     if (faults === undefined || !existsSync(record)) return undefined;
-    return outcomeOf(variationCase, assessOnItsDay(await readRecord(record), allChecks).document, faults[0]?.expected);
+    // The run is evaluated as of the time at which it was recorded.
+    const { document: diagnosis } = assessOnItsDay(await readRecord(record), allChecks);
+    return outcomeOf(variationCase, diagnosis, faults[0]?.expected);
   }
 
   #file(variationCase: VariationCase, suffix: string): string {
