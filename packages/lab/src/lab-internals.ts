@@ -7,25 +7,28 @@ import type { LabNode, SecondMysql } from './lab-parts.js';
 import type { Warden } from './process/warden.js';
 import type { ProviderSettings } from './upstreams/provider-settings.js';
 
-/** The parts of a lab that only the author of a fault needs. */
+/**
+ * The parts of a lab that only the author of a fault needs. A lab is a disposable local AISBF cluster with fake AI providers. A fault is a
+ * defect that is injected into a lab on purpose, to test that aisbf-check diagnoses it. A `TargetedFault` is a fault with its target.
+ */
 export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
-  /** The watchdog, which kills the processes that a fault starts when the lab stops. Its `dir` is the lab's temporary folder. */
+  /** The watchdog. When the lab stops, it kills the processes that faults have started. Its `dir` is the lab's temporary folder. */
   readonly warden: Warden;
   /** The SQL that creates the tables which this lab's nodes need. */
   readonly tables: string;
-  /** Starts an empty database server that the node can reach. */
+  /** Starts an additional, empty database server that the node can reach, besides the one that all nodes share. */
   secondMysql(node: LabNode, name: string): Promise<SecondMysql>;
-  /** The containers and networks. Only the docker engine has them. */
+  /** The lab's containers and networks. It is undefined if the lab runs as local processes instead of in Docker. */
   readonly docker?: DockerHandles;
-  /** The file that describes this cluster to aisbf-check, as data. Faults edit it to change addresses and credentials. */
+  /** The content of the cluster file, which describes the lab to aisbf-check. Faults change addresses and credentials in it with revertible edits. */
   readonly cluster: Edits<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];
-  /** The finding that each of `startFaults` should cause, under the names that this lab's cluster file uses. */
+  /** The finding (the diagnosed problem) that each of `startFaults` should cause. It names components as the lab's cluster file does. */
   readonly expected: readonly Expected[];
   /** The faults that are injected and not yet reverted, oldest first. A fault adds and removes itself. */
   readonly activeFaults: Set<TargetedFault>;

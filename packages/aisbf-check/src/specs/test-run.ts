@@ -142,8 +142,9 @@ export class TestRun {
     const timeoutMs = timeoutOf(ctx.cluster.limits, step);
     const secretCaptures = step.captures.filter(({ isSecret }) => isSecret).map(({ name, from }) => ({ name, from }));
     const isCleanup = spec.cleanup.includes(step);
-    const removals = spec.cleanup.filter(({ effect }) => effect === 'mutates');
-    const writes = removals.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
+    // A spec does not declare what it creates. The test data that it writes is therefore described by the cleanup steps that remove it.
+    const removingSteps = spec.cleanup.filter(({ effect }) => effect === 'mutates');
+    const writes = removingSteps.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
     const acceptedStatuses = step.expect.filter((expected) => expected.kind === 'status').flatMap(({ accepted }) => accepted);
     const isFollowUp = this.hasSent || pollCount > 0;
     const callsProvider = step.effect === 'spends';

@@ -5,7 +5,7 @@ import type { FakeAisbfOptions } from '../standalone/fake-aisbf.js';
 import { BEHAVE_HELP, type ProviderBehaviour, readBehaviour } from './behave-option.js';
 import { startedJson, startedText } from './started-text.js';
 
-/** Released AISBF listens on this port by default. */
+/** Real AISBF listens on this port by default. */
 const DEFAULT_PORT = 17_765;
 
 interface StartOptions extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' | 'requestsPerMinute'> {

@@ -29,7 +29,7 @@ export function doorOf(reply: Reply, releases: readonly Release[]): Door {
   if (matchesRecorded('health-nobody')) return 'token-lost';
   if (reply.status >= 300 && reply.status < 400) return 'elsewhere';
   if (typeof reply.json === 'object' && reply.json !== null) return 'open';
-  // A released node's own 500 is not JSON either.
+  // Real AISBF's own 500 is not JSON either.
   if (reply.status === 500) return 'open';
   return [502, 503, 504].includes(reply.status) ? 'gateway' : 'no-node';
 }

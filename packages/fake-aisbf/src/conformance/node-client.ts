@@ -18,7 +18,7 @@ export interface Node {
 const UNKNOWN_TOKEN = 'aisbf-check-no-such-token';
 /** Fills `{username}` if no user is given. A node rejects the paths of unknown and existing users alike. */
 const PLACEHOLDER_USERNAME = 'aisbf-check-nobody';
-/** The timeout is long because a released node blocks all requests while it waits for a provider. */
+/** The timeout is long because real AISBF blocks all requests while it waits for a provider. */
 const TIMEOUT_MS = 60_000;
 
 /** Returns false if the behaviour's request needs a user token and none was given. */

@@ -11,7 +11,7 @@ import { mcpRoutes } from './routes-mcp.js';
 import { mediaRoutes } from './routes-media.js';
 import { NotAuthenticated } from './user-listings.js';
 
-/** Adds the CORS headers that released AISBF sends. */
+/** Adds the CORS headers that real AISBF sends. */
 const withVary = (response: Response, origin: string | undefined): Response => {
   // Every response from the router varies by origin. Some chat responses have already set `Vary: Cookie`.
   response.headers.set('vary', ['Origin', response.headers.get('vary')].filter(Boolean).join(', '));
@@ -19,7 +19,7 @@ const withVary = (response: Response, origin: string | undefined): Response => {
   return response;
 };
 
-/** A released node responds to an unhandled exception with plain text and no Vary header. */
+/** Real AISBF responds to an unhandled exception with plain text and no Vary header. */
 const internalError = (): Response =>
   new Response('Internal Server Error', { status: 500, headers: { 'content-type': 'text/plain; charset=utf-8' } });
 
@@ -42,7 +42,7 @@ function addFallbackRoutes(app: Hono<Env>): void {
   for (const { path, method } of app.routes) {
     if (method !== 'ALL') methods.set(path, (methods.get(path) ?? new Set()).add(method));
   }
-  // A released node knows this path for POST only, so a GET gets 405. The fake does not implement the POST.
+  // Real AISBF knows this path for POST only, so a GET gets 405. The fake does not implement the POST.
   methods.set('/api/providers', new Set(['POST']));
   for (const [path, allowed] of methods) {
     app.all(path, () => Response.json({ detail: 'Method Not Allowed' }, { status: 405, headers: { allow: [...allowed].join(', ') } }));
@@ -50,14 +50,14 @@ function addFallbackRoutes(app: Hono<Env>): void {
   app.all('*', () => Response.json({ detail: 'Not found' }, { status: 404 }));
 }
 
-/** Creates the fake node's HTTP app. As in released AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
+/** Creates the fake node's HTTP app. As in real AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
 export function makeApp(node: FakeNode): Hono<Env> {
   const app = new Hono<Env>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
   // The `playbook` contract imitates AISBF as it is documented, where `/health` needs no token.
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
   app.use('*', async (c, next) => {
-    // Waits while another request blocks the node, as a synchronous provider call does in released AISBF.
+    // Waits while another request blocks the node, as a synchronous provider call does in real AISBF.
     await node.gate.pass();
     const { method, path } = c.req;
     const authorization = c.req.header('authorization') ?? '';
@@ -89,7 +89,7 @@ export function makeApp(node: FakeNode): Hono<Env> {
   return app;
 }
 
-/** Returns the app's fetch handler. Hono treats HEAD as GET, but a released node returns 405, as for OPTIONS, so HEAD is routed as OPTIONS. */
+/** Returns the app's fetch handler. Hono treats HEAD as GET, but real AISBF returns 405, as for OPTIONS, so HEAD is routed as OPTIONS. */
 export function fetchOf(app: Hono<Env>): (request: Request) => Promise<Response> {
   return async (request) => {
     if (request.method !== 'HEAD') return app.fetch(request);

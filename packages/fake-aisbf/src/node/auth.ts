@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Caller } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
 
-// Authenticates requests to the fake node as released AISBF does. Global tokens come from the configuration, and users' tokens from the database.
+// Authenticates requests to the fake node as real AISBF does. Global tokens come from the configuration, and users' tokens from the database.
 
 /** The identity of an accepted request. */
 export interface Session extends Caller {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isList, isObject, type Json, textOf } from './json.js';
 import { dumps, floatText, repr, roundHalfEven } from './python.js';
 
-// Released AISBF is written in Python. `repr`, `dumps` and `floatText` format values as Python does, so that the cache keys are identical.
+// Real AISBF is written in Python. `pythonRepr`, `pythonJsonDumps` and `pythonFloatText` format values as Python does, so that the cache keys are identical.
 
 /** The parts of a chat request that its key in the response cache depends on. */
 export interface CacheKeyInput {
@@ -45,7 +45,7 @@ function toolChoiceText(choice: Json): string {
   return typeof choice === 'string' ? choice : md5(dumps(choice, { sortKeys: true })).slice(0, 8);
 }
 
-/** Computes the key of a cached response as released AISBF does, without the Redis prefix (docs/internals/aisbf 5.3). */
+/** Computes the key of a cached response as real AISBF does, without the Redis prefix (docs/internals/aisbf 5.3). */
 export function cacheKey(input: CacheKeyInput): string {
   const parts = [
     `endpoint:${input.endpoint}`,

@@ -114,7 +114,7 @@ function readJson(path: string): unknown {
 
 const readOptionalJson = (path: string): unknown => (existsSync(path) ? readJson(path) : {});
 
-/** A released node renames an invalid rotations.json and starts without rotations. */
+/** Real AISBF renames an invalid rotations.json and starts without rotations. */
 function setAsideBrokenRotations(path: string, log: (line: string) => void): void {
   try {
     rotationsFile.parse(readOptionalJson(path));
@@ -162,7 +162,7 @@ export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<Nod
   };
 }
 
-/** Reads `$HOME/.aisbf`. @throws if the aisbf, providers or autoselect file is invalid, in which case a released node does not start either */
+/** Reads `$HOME/.aisbf`. @throws if the aisbf, providers or autoselect file is invalid, in which case real AISBF does not start either */
 export function readNodeConfig(home: string, log: (line: string) => void): NodeConfig {
   const folder = join(home, '.aisbf');
   const sessionSecret = readSecret(join(folder, 'session_secret.key'));

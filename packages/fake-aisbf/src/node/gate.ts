@@ -1,5 +1,5 @@
 /**
- * Simulates a blocked event loop. A released node calls provider SDKs synchronously, so the whole node, including /health, stalls until
+ * Simulates a blocked event loop. Real AISBF calls provider SDKs synchronously, so the whole node, including /health, stalls until
  * the provider responds. While one request holds the gate, all others wait.
  */
 export class Gate {

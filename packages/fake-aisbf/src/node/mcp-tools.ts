@@ -6,7 +6,7 @@ import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 import { autoselectListing } from './rotation-listings.js';
 
-// The tools that the fake node offers over MCP (Model Context Protocol), as a released AISBF node does.
+// The tools that the fake node offers over MCP (Model Context Protocol), as real AISBF does.
 
 /** Maps the name of each argument of a tool to its JSON type. */
 type Arguments = Readonly<Record<string, string>>;
@@ -86,7 +86,7 @@ function userTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}):
 
 const ROUTE_KINDS = ['autoselect', 'rotation', 'provider'];
 
-/** The MCP tools of a released node, in the order of its listing (docs/internals/aisbf 1.3). */
+/** The MCP tools of real AISBF, in the order of its listing (docs/internals/aisbf 1.3). */
 const TOOLS: readonly Tool[] = [
   { name: 'list_models', call: listModels },
   { name: 'list_rotations', call: listRotations },

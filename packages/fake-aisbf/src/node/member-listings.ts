@@ -13,10 +13,10 @@ import { rotationModels } from './rotation-listings.js';
 /** A global provider belongs to no user. */
 const NO_USER = null;
 
-/** A released node assumes this context size for a model that does not state one. */
+/** Real AISBF assumes this context size for a model that does not state one. */
 const DEFAULT_CONTEXT_TOKENS = 4096;
 
-/** A released node lists these fields for each model of a provider. The fake sets them to null, except for the context size. */
+/** Real AISBF lists these fields for each model of a provider. The fake sets them to null, except for the context size. */
 const upstreamModelFields = [
   ...['rate_limit', 'max_request_tokens', 'rate_limit_TPM', 'rate_limit_TPH', 'rate_limit_TPD', 'context_size', 'condense_context'],
   ...['condense_method', 'error_cooldown', 'description', 'context_length', 'architecture', 'pricing', 'top_provider'],

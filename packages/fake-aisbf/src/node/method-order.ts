@@ -10,7 +10,7 @@ export function nthPermutation(items: readonly string[], nth: number): readonly 
 }
 
 /**
- * Returns the order in which this process lists a route's HTTP methods. A released node keeps them in a Python set, so each process has its
+ * Returns the order in which this process lists a route's HTTP methods. Real AISBF keeps them in a Python set, so each process has its
  * own random order. With a random order, two nodes of a test cluster could look like one process by chance. So the fake derives the order
  * from its IP addresses, port and worker id.
  */

@@ -15,7 +15,7 @@ export interface OpenDatabaseOptions {
 
 const isRow = (value: unknown): value is SqlRow => typeof value === 'object' && value !== null;
 
-/** Creates the tables and returns a client. Like a released node, the client connects anew for each statement. */
+/** Creates the tables and returns a client. Like real AISBF, the client connects anew for each statement. */
 async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
   const { database } = options.config.aisbf;
@@ -27,7 +27,7 @@ async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
       password: database.mysql_password ?? '',
       database: database.mysql_database ?? '',
       connectTimeout: 10_000,
-      // MySQL 8 and later require this without TLS, and the driver of released nodes allows it.
+      // MySQL 8 and later require this without TLS, and the driver of real AISBF allows it.
       allowPublicKeyRetrieval: true,
       multipleStatements,
     });
@@ -65,7 +65,7 @@ const expandHome = (path: string, home: string): string => path.replace(/^~(?=\/
 
 /**
  * Opens the database configured in aisbf.json. If MySQL cannot be opened, the node falls back to its own empty SQLite file until it is
- * restarted. As with released nodes, clients get no sign of this.
+ * restarted. As with real AISBF, clients get no sign of this.
  */
 export async function openDatabase(options: OpenDatabaseOptions): Promise<NodeDatabase> {
   const { aisbf, home } = options.config;

@@ -17,7 +17,7 @@ export interface ProviderHandler {
   stream(request: ChatRequest): AsyncIterable<string>;
 }
 
-/** The provider types that released AISBF calls through an SDK. The only other type that the fake supports is `ollama`. */
+/** The provider types that real AISBF calls through an SDK. The only other type that the fake supports is `ollama`. */
 const sdkTypes = new Set(['kilo', 'kilocode', 'openai', 'coderai']);
 const defaultCooldownSeconds = 300;
 
@@ -35,7 +35,7 @@ async function configOf(node: FakeNode, id: string, userId: number | null): Prom
 }
 
 /**
- * Creates a provider's handler. Released nodes do this for each request.
+ * Creates a provider's handler. Real AISBF does this for each request.
  * @throws a plain error, which the client sees as a plain-text 500, if the provider cannot be built
  */
 export async function buildProvider(node: FakeNode, id: string, userId: number | null): Promise<ProviderHandler> {

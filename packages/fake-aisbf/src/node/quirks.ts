@@ -1,6 +1,6 @@
 import { type AisbfRelease, RELEASES, releaseLike } from '../releases.js';
 
-/** A deviation that the fake node can imitate: a known bug of released AISBF (a quirk), or an injected fault. */
+/** A deviation that the fake node can imitate: a known bug of real AISBF (a quirk), or an injected fault. */
 interface Switch {
   readonly title: string;
   /** The section of the docs that describes it. */
@@ -9,7 +9,7 @@ interface Switch {
   readonly built?: true;
 }
 
-/** The known bugs of released AISBF. The files in `releases/` list the bugs of each release. Citations give a section and an item number. */
+/** The known bugs of real AISBF. The files in `releases/` list the bugs of each release. Citations give a section and an item number. */
 const QUIRKS = {
   'openai-type-fails': {
     title: 'providers of type openai cannot be built: chats return 500, listings lack them',

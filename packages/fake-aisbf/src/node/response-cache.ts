@@ -13,7 +13,7 @@ export interface ResponseCache {
 
 const disabledCache: ResponseCache = { backend: 'off', get: async () => undefined, set: async () => {}, close: () => {} };
 
-/** Stores the object itself, not a copy, so later changes to it appear in cache hits, as on released nodes. */
+/** Stores the object itself, not a copy, so later changes to it appear in cache hits, as on real AISBF. */
 function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
   const store = new MemoryStore<JsonObject>(settings.max_memory_cache);
   return {

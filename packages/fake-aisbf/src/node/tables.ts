@@ -221,7 +221,7 @@ const housekeeping: readonly Table[] = [
   },
 ];
 
-/** The tables that released AISBF creates. Each comes after the tables that it references. */
+/** The tables that real AISBF creates. Each comes after the tables that it references. */
 export const releasedTables: readonly Table[] = [
   users,
   accountTiers,

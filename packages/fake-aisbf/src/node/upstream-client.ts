@@ -59,7 +59,7 @@ export function upstreamClient(): UpstreamClient {
       const response = await request(call.url, {
         method: call.method,
         dispatcher,
-        // A released node opens a new connection for every call.
+        // Real AISBF opens a new connection for every call.
         reset: true,
         headers: { ...(call.body === undefined ? {} : { 'content-type': 'application/json' }), ...call.headers },
         body: call.body === undefined ? null : JSON.stringify(call.body),

@@ -39,7 +39,7 @@ export function scrubText(text: string, hosts: HostNames): string {
     .replace(/(?<key>"effective_context": ?)\d+/g, '$<key>1');
 }
 
-/** A race in the released node decides whether a stream that fails immediately has `Vary: Cookie`, so that value is dropped. */
+/** A race in real AISBF decides whether a stream that fails immediately has `Vary: Cookie`, so that value is dropped. */
 function withoutVaryCookie(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return headers['vary'] === 'Origin, Cookie' ? { ...headers, vary: 'Origin' } : headers;
 }

@@ -1,4 +1,4 @@
-/** A request to a released node and its response, as stored in `fixtures/recordings/RELEASE/TOPIC.json`. */
+/** A request to real AISBF and its response, as stored in `fixtures/recordings/RELEASE/TOPIC.json`. */
 export interface Recording {
   readonly id: string;
   readonly request: RecordedRequest;

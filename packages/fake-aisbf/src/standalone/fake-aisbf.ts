@@ -25,7 +25,7 @@ export interface FakeAisbfOptions {
   readonly requestsPerMinute?: number | undefined;
   /** If false, identical requests reach a provider every time. Default: as configured, which is true. */
   readonly responseCache?: boolean | undefined;
-  /** If true, the node waits between retries of a failed provider call, 1.5 s in total, as released nodes do. Default: false. */
+  /** If true, the node waits between retries of a failed provider call, 1.5 s in total, as real AISBF does. Default: false. */
   readonly retryDelays?: boolean | undefined;
   /** Receives a line for each request to the node and to a provider, and what the node logs. */
   readonly log?: ((line: string) => void) | undefined;

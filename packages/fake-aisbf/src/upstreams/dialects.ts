@@ -24,7 +24,7 @@ function toolCallForm(name: string, argumentsOf: (text: string) => string): Open
 
 /**
  * How each dialect differs from plain OpenAI responses. `finish` is the finish reason, `deltas` are the chunks of a stream, and `pieces`
- * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textIn`.
+ * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textInDialect`.
  */
 const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   plain: {},

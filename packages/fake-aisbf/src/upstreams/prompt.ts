@@ -33,7 +33,7 @@ function textOfContent(content: unknown): string {
   return parts.success ? parts.data.map(({ text }) => text).join('\n') : JSON.stringify(content ?? '');
 }
 
-/** Parses a completion request leniently. Missing or invalid fields are empty, because released nodes may send anything. */
+/** Parses a completion request leniently. Missing or invalid fields are empty, because real AISBF may send anything. */
 export function readCompletion(body: unknown): Completion {
   const { model, stream, prompt, messages, tools, tool_choice } = completionSchema.catch(() => completionSchema.parse({})).parse(body);
   return {

@@ -49,7 +49,7 @@ export function jobsFor({ engine, nodeKind }: ScoreCommandOptions): number {
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
 }
 
-/** Prints a line for each finished case. A fault passes if it is diagnosed correctly, and a healthy lab if it has no finding (`isQuiet`). */
+/** Prints a line for each finished case. A fault passes if it is diagnosed correctly, and a healthy lab if it has no finding (`isHealthyCasePassed`). */
 function createProgressPrinter({ stderr }: Io): ScoreProgress {
   const counts = { done: 0, total: 0 };
   const printCase = (passed: boolean, text: string): void => {

@@ -88,7 +88,7 @@ async function chooseImage<R extends Role>(
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ImageMissing(
-      // `chooseAdvice` picks the first wording in the source repository, and the second in an installed package.
+      // `adviceForRepositoryOrPackage` picks the first wording in the source repository, and the second in an installed package.
       `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${chooseAdvice('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
       { cause },
     );

@@ -22,7 +22,7 @@ export async function removeLabContainers(docker: Docker, folder: string): Promi
   await rm(markerPath(folder), { force: true });
 }
 
-/** Removes the containers and networks of a lab whose process has died. If Docker does not respond, a later `sweepDocker` does it. */
+/** Removes the containers and networks of a lab whose process has died. If Docker does not respond, a later `removeContainersOfAllDeadLabs` does it. */
 export async function removeMarked(folder: string): Promise<void> {
   if (!existsSync(markerPath(folder))) return;
   const docker = await connectDocker().catch(() => undefined);

@@ -8,7 +8,7 @@ import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js
 const HEADER = 'access-control-allow-origin';
 
 /**
- * A middleware (`Hop`) for the lab's balancer that adds the header to responses to cross-origin requests. Like nginx's `add_header`, it
+ * A middleware for the lab's balancer that adds the header to responses to cross-origin requests. Like nginx's `add_header`, it
  * keeps the node's header too. It returns true if it has taken over the request.
  */
 const addCorsHeader: Hop = (request, response, forwardToNode) => {

@@ -9,7 +9,7 @@ import { statusOfLargeRequest } from './observe/large-request.js';
 const MARGIN_BYTES = 1000;
 
 /**
- * Returns a middleware (`Hop`) for the lab's balancer that rejects bodies over `maxBytes` with nginx's 413 page. The middleware returns
+ * Returns a middleware for the lab's balancer that rejects bodies over `maxBytes` with nginx's 413 page. The middleware returns
  * true if it has responded, and false to let the request through.
  */
 const limitBodySize =

@@ -3,8 +3,8 @@ import { type Edge, type EdgeBehaviour, startEdge } from '../net/edge.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { onLabStop } from './lab-access.js';
 
-// With these helpers, faults put a misbehaving HTTP proxy (type `Edge`) in front of the balancer or a node, and remove it again.
-// An `EdgeBehaviour` says how the proxy misbehaves, e.g. by delaying or rejecting requests.
+// With these helpers, faults put a misbehaving HTTP proxy in front of the balancer or a node, and remove it again.
+// A `FaultyProxyBehaviour` says how the proxy misbehaves, e.g. by delaying or rejecting requests.
 
 function endpointOf(url: string): Endpoint {
   const { hostname, port } = new URL(url);

@@ -28,7 +28,7 @@ export interface Balancer {
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Installs a middleware (a `Hop`) that sees every request first, or removes it with `undefined`. */
+  /** Installs a middleware that sees every request first, or removes it with `undefined`. */
   interpose(hop: Hop | undefined): void;
   /**
    * Requests this path from every upstream now and then every second, without a token. An upstream that returns neither 2xx nor 3xx

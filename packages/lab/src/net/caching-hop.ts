@@ -17,7 +17,7 @@ interface CachedResponse {
 }
 
 /**
- * Creates a faulty middleware (a `Hop`) for the balancer, which caches GET responses by URL alone. It ignores tokens, so one client can
+ * Creates a faulty middleware for the balancer, which caches GET responses by URL alone. It ignores tokens, so one client can
  * receive another's response. The middleware returns true for the requests that it handles.
  */
 export function cachingHop({ afterUses, forMs }: CachingOptions): Hop {

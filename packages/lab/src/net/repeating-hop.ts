@@ -26,7 +26,7 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendT
 }
 
 /**
- * Creates a middleware (a `Hop`) for the balancer, which duplicates a POST to the next node if the first has not responded within
+ * Creates a middleware for the balancer, which duplicates a POST to the next node if the first has not responded within
  * `afterMs`. The middleware returns true for the requests that it handles.
  */
 export const repeatingHop =

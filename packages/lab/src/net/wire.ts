@@ -198,7 +198,7 @@ class ProxyWire implements StartedWire {
       responseBytes += bytes;
       return responseBytes > this.#toxics.longestResponse;
     };
-    // Each `pump` forwards one direction and applies the injected faults.
+    // Each call forwards one direction and applies the injected faults.
     const isDelayed = { requests: false, responses: true };
     pump(client, target, this.#toxics, isDelayed.requests);
     pump(target, client, this.#toxics, isDelayed.responses, isLost);
@@ -218,7 +218,7 @@ class ProxyWire implements StartedWire {
 
   #track(socket: Socket): void {
     this.#sockets.add(socket);
-    // `pump` forwards errors. This handler keeps an error from crashing the process before `pump` is attached.
+    // `forwardWithNetworkFaults` forwards errors. This handler keeps an error from crashing the process before forwarding begins.
     socket.on('error', () => undefined);
     socket.once('close', () => this.#sockets.delete(socket));
   }

@@ -56,7 +56,7 @@ export async function minimise(
   };
 
   const checks = await reduce('checks', sufficientChecks, (subset) => reproduces(() => spec, subset));
-  // `narrow` returns the cluster with only the given routes or identities.
+  // `narrowLabSpec` returns the cluster with only the given routes or identities.
   const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrow(spec, { routes: subset }), checks));
   const withRoutes = narrow(spec, { routes });
   const identities = await reduce('identities', idsOf(spec.identities), (subset) =>

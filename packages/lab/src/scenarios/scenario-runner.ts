@@ -80,7 +80,7 @@ export class ScenarioRunner implements AsyncDisposable {
   async run(source: Scenario | string, assertions?: LabAssertions): Promise<void> {
     const scenario = typeof source === 'string' ? await readScenario(source) : source;
     const plan = await planScenarioLab(scenario);
-    // `findFault` throws for a misspelt fault, which is thus reported before a lab starts. `specFor` describes the lab's cluster.
+    // `findFault` throws for a misspelt fault, which is thus reported before a lab starts. `labSpecForOptions` describes the lab's cluster.
     for (const name of scenario.fault) findFault(name, specFor(plan.options));
     const lab = await this.#labFor(plan.options);
     try {

@@ -23,22 +23,25 @@ export const formatReason = (reason: string | null): string => (reason?.split('\
 
 const causeNumber = (index: number): string => `#${index + 1}`;
 
-/** The name of an extra label with the date of the run, which matters because stored runs may be old. */
 const ISO_DATE_LENGTH = 'YYYY-MM-DD'.length;
+/** The name of an extra label with the date of the run, which matters because stored runs may be old. */
 const DATE_LABEL = 'run of';
 
-/** Returns a cluster's labels, plus the date of its run. */
+/** Returns a cluster's labels (names with values, such as `region: eu`), plus the date of its run. */
 export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
   at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
-/** Splits the labels into those whose values differ between clusters, which become columns, and those with a single value. */
+/**
+ * Decides where each label is shown. `columns` holds the names of the labels whose values differ between clusters, which become table columns.
+ * `common` holds the other labels as text with their single value, such as `region eu`. A date that all runs share is not shown.
+ */
 export function splitLabels(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
-  const shown = clusters.map(shownLabels);
-  const names = [...new Set(shown.flatMap((labels) => Object.keys(labels)))];
-  const valuesOf = (name: string): ReadonlySet<string> => new Set(shown.flatMap((labels) => labels[name] ?? []));
+  const labelsOfClusters = clusters.map(shownLabels);
+  const names = [...new Set(labelsOfClusters.flatMap((labels) => Object.keys(labels)))];
+  const valuesOf = (name: string): ReadonlySet<string> => new Set(labelsOfClusters.flatMap((labels) => labels[name] ?? []));
   const columns = names.filter((name) => valuesOf(name).size > 1);
-  const common = names.filter((name) => name !== DATE_LABEL && !columns.includes(name));
-  return { columns, common: common.map((name) => `${name} ${[...valuesOf(name)][0]}`) };
+  const commonNames = names.filter((name) => name !== DATE_LABEL && !columns.includes(name));
+  return { columns, common: commonNames.map((name) => `${name} ${[...valuesOf(name)][0]}`) };
 }
 
 function tableOf({ clusters }: FleetDocument): string {

@@ -5,19 +5,26 @@ import type { CheckContext, Cost, CostPart } from '../core/check.js';
 import { chats, reads } from '../core/cost-parts.js';
 import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
 
-// Lists the test cases of checks that chat over the declared routes, and estimates their cost. A route may lead to a rotation, which is a
-// group of providers. Before a rotation is called, each of its providers gets a direct "control" chat that shows whether it works.
+// Lists the test cases of checks that chat over the declared routes, and estimates their cost in requests and in completions (chats).
+// A route leads to a single provider, or to a group of providers: a rotation, or an autoselect, which chooses among rotations.
+// Before a group is called, the run reads the node's "listings" (such as its list of rotations) to learn the group's providers.
+// Each of these providers then gets a "control" chat of its own, which shows whether it works.
 
 /** The assumed maximum number of providers behind one route. */
 export const MAX_MEMBERS = 16;
 
-/** Returns a test case for each route and each of its identities, on every node and through the balancer. */
+/** Returns a test case for each route and each of its identities: straight to every node (`direct`), and through the balancer (`entry`). */
 export function chatCases(ctx: CheckContext, check: string, routes: readonly Route[]): readonly TestCase[] {
-  const pairs = routes.flatMap((route) => route.identities.map((identity) => ({ check, identity, route: route.id })));
-  const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
-  return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
+  const routeIdentityPairs = routes.flatMap((route) => route.identities.map((identity) => ({ check, identity, route: route.id })));
+  const casesOnNodes = probedNodes(ctx.cluster).flatMap(({ id }) =>
+    routeIdentityPairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })),
+  );
+  return ctx.cluster.entry === undefined
+    ? casesOnNodes
+    : [...casesOnNodes, ...routeIdentityPairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
 }
 
+/** An allowance for the listings that are read from one node before a chat, such as those of its rotations and autoselects. */
 const LISTINGS_BEFORE_CHAT = 4;
 
 /** Returns how many reads a node gets before a chat: a test of each global token, and the listings. */
@@ -25,6 +32,7 @@ export const readsBeforeChat = ({ cluster }: CheckContext): number => globalIden
 
 /** Returns the maximum cost of a chat test case, including the control chats before it. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
+  // Without the permission `spends`, no chat is sent.
   if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
@@ -32,18 +40,19 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const kind = model?.kind;
   // A model may be offered at several endpoints. The next one is tried only if the previous one does not know the route.
   const endpoints = model === undefined || identity === undefined ? 1 : Math.max(1, ctx.contract.chatWays(model, identity).length);
-  const isDirect = kind === 'provider' || kind === 'user-provider';
-  const nodes = probedNodes(ctx.cluster).length;
+  const isSingleProvider = kind === 'provider' || kind === 'user-provider';
+  const nodeCount = probedNodes(ctx.cluster).length;
   // A slow response is confirmed by a second chat.
   const hasTimeLimit = ctx.cluster.routes.some(
     (declaredRoute) => declaredRoute.expect.maxLatencyMs !== undefined || hasChosenTimeout(ctx.cluster.limits, declaredRoute),
   );
   const attempts = hasTimeLimit ? 2 : 1;
-  const chatsPerNode = endpoints + (isDirect ? 0 : MAX_MEMBERS);
-  // A chat through the balancer is first sent to every node.
-  const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodes + endpoints : chatsPerNode;
+  // A node gets the chat at each endpoint, and for a group also a control chat for each provider.
+  const chatsPerNode = endpoints + (isSingleProvider ? 0 : MAX_MEMBERS);
+  // A chat through the balancer (a test case without a node) is first sent to every node, and then to each endpoint of the balancer.
+  const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodeCount + endpoints : chatsPerNode;
   const completions = attempts * chatsPerAttempt;
-  return { requests: completions + nodes * readsBeforeChat(ctx), completions };
+  return { requests: completions + nodeCount * readsBeforeChat(ctx), completions };
 }
 
 /**
@@ -53,25 +62,34 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
 export function withSharedReads({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
   // A test case without a node goes through the balancer, and its cost is not split.
   if (node === undefined || requests === 0) return [{ requests, completions }];
-  const nodes = probedNodes(ctx.cluster).length;
-  const perNode = readsBeforeChat(ctx);
-  const individual = { requests: requests - (nodes - 1) * perNode, completions };
-  return nodes === 1 ? [individual] : [individual, reads(nodes * perNode, 'listings of all nodes')];
+  const nodeCount = probedNodes(ctx.cluster).length;
+  const readsPerNode = readsBeforeChat(ctx);
+  // `requests` includes the reads of all nodes. Only those of the test case's own node stay in the individual part.
+  const individual = { requests: requests - (nodeCount - 1) * readsPerNode, completions };
+  return nodeCount === 1 ? [individual] : [individual, reads(nodeCount * readsPerNode, 'listings of all nodes')];
 }
 
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
 const USUAL_PROVIDERS = 3;
 
-/** Returns the estimated cost of one chat over a declared route. Costs with the same label are counted once, even across checks. */
+/**
+ * Returns the estimated cost of one chat over a declared route. The second argument of `chats` and `reads` is a label. Costs with the same
+ * label stand for the same requests, and are counted once, even across checks.
+ */
 export const usualRouteChat = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
   chats(1, `chat ${node} ${identity} ${route}`);
 
-/** Returns the estimated cost of the listings and control chats before a rotation. A declared direct route doubles as a control chat. */
+/**
+ * Returns the estimated cost of the listings and control chats before a rotation. The chat of a declared route to a single provider doubles
+ * as that provider's control chat, so it gets the route's label. Only the remaining providers need extra chats.
+ */
 export function usualControls({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
-  const directRoutes = cluster.routes.filter(({ model }) => contract.parseModel(model)?.kind === 'provider').slice(0, USUAL_PROVIDERS);
+  const singleProviderRoutes = cluster.routes
+    .filter(({ model }) => contract.parseModel(model)?.kind === 'provider')
+    .slice(0, USUAL_PROVIDERS);
   return [
     ...['rotations', 'autoselects'].map((listing) => reads(1, `${listing} ${node}`)),
-    ...directRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChat({ node, identity, route: id })),
-    chats(USUAL_PROVIDERS - directRoutes.length, `controls ${node}`),
+    ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChat({ node, identity, route: id })),
+    chats(USUAL_PROVIDERS - singleProviderRoutes.length, `controls ${node}`),
   ];
 }

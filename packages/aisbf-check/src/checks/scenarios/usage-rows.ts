@@ -6,7 +6,10 @@ import type { CheckContext } from '../core/check.js';
 import { allowed, completingRoutes, identityOf } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** A direct chat with a user's token. On every release that was measured, it writes exactly one row to `user_token_usage`. */
+// A node logs each chat of a user as a "usage row" in the MySQL table `user_token_usage`. Checks count these rows before and after a chat
+// to see how often, and in which database, the chat was logged. This file builds the query and chooses a suitable chat.
+
+/** A chat with a user's token to a single provider (`model.id`). On every release that was measured, it writes exactly 1 usage row. */
 export interface CountedChat {
   readonly identity: Identity;
   readonly model: ModelRef;
@@ -15,9 +18,13 @@ export interface CountedChat {
 const COUNT_SQL =
   'SELECT COUNT(*) AS n FROM user_token_usage g JOIN user_api_tokens t ON t.id = g.token_id WHERE t.token = ? AND g.provider_id = ?';
 
+/** True if the query was built by {@link usageCount}. */
 export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT_SQL;
 
-/** Builds the query that counts the usage rows of a token for a provider. */
+/**
+ * Builds the query that counts the usage rows of a token for a provider. `tokenOf` is a placeholder for the identity's secret token.
+ * @param nth distinguishes repetitions of the query, which would otherwise be sent only once
+ */
 export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlRequest =>
   sqlRequest({
     title: `usage rows of ${identity.id} for ${model.id}`,
@@ -27,7 +34,10 @@ export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlR
     factors: { identity: identity.id },
   });
 
-/** Finds a declared route whose chats write usage rows, and returns its identity and model. It prefers a user's own provider. */
+/**
+ * Chooses a chat that writes a usage row, among the declared routes that are expected to succeed. It prefers a provider that the user has
+ * configured (`user-provider`) to a global one (`provider`).
+ */
 export function completionRoute(ctx: CheckContext): CountedChat | undefined {
   const candidates = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
     const model = ctx.contract.parseModel(route.model);
@@ -35,6 +45,7 @@ export function completionRoute(ctx: CheckContext): CountedChat | undefined {
     return route.identities.flatMap((id) => {
       const identity = identityOf(ctx.cluster, id);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
+      // The node must have a chat endpoint for this model and identity, and must serve the model to that identity.
       const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
       return canCallModel ? [{ identity, model }] : [];
     });
@@ -43,8 +54,8 @@ export function completionRoute(ctx: CheckContext): CountedChat | undefined {
 }
 
 /**
- * Returns the {@link completionRoute} if the run may count the rows of all its chats. That needs the permissions to send chats (`spends`)
- * and to insert a test token (`mutates`). The test token shows which nodes use the declared database and so must write usage rows to it.
+ * Like {@link completionRoute}, but returns undefined unless the run may send chats (`spends`) and write to the database (`mutates`).
+ * The write is a test token. A node that accepts that token uses the declared database, so its usage rows must appear there.
  */
 export const countedRoute = (ctx: CheckContext): CountedChat | undefined =>
   allowed(ctx, 'spends') && allowed(ctx, 'mutates') ? completionRoute(ctx) : undefined;

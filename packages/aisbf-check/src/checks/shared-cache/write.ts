@@ -23,12 +23,17 @@ import { queryRedis } from '../scenarios/redis.js';
 import type { SharedCacheKind } from './kind.js';
 import { writersOf } from './writers.js';
 
-// The write test of the shared cache: a chat through a node must leave an entry in Redis. A "writer" is the identity and model of such a
-// chat. A "bracket" is the compound probe that sends the chat and then looks up its key.
+// The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
+// - A "writer" is an identity and a model, taken from a declared route, whose chat should write such an entry.
+// - A "bracket" is a probe with 2 steps: it sends the chat, and then reads the TTL of the expected Redis key.
+// - A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`. `end` stops the test case with
+//   a result, like `throw`, and `attempt` catches that.
+// - `shared` memoizes such a function, so that all test cases of a run share one execution for each node.
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
   readonly writer: CachedModel;
+  /** The provider's endpoint, which is part of the Redis key. */
   readonly endpoint: string;
   readonly key: string;
 }
@@ -42,6 +47,8 @@ function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, wr
 
 /** Whether the chat completed, even if it was another check that sent it. */
 function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judging<boolean> {
+  // If the bracket has no response, wait until all other test cases are idle (`afterAll`), and see whether one of them sent the same chat.
+  // `chat.key` identifies the request in the run. It is not a Redis key.
   const wasSent = outcome.kind === 'answered' || (yield* afterAll()).get(chat.key) !== undefined;
   return wasSent && (yield* chatResult(ctx, chat)).status === 'pass';
 }
@@ -53,18 +60,18 @@ function* firstToComplete(
   node: string,
   writers: readonly CachedModel[],
 ): Judging<CacheWriteAttempt> {
-  let last: CacheWriteAttempt | undefined;
-  let reason: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
+  let lastAttempt: CacheWriteAttempt | undefined;
+  let whyNoneSent: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
   for (const writer of writers) {
     const tried = yield* attempt(sendWriterChat(ctx, redis, node, writer));
     if (tried.kind === 'ended') {
-      reason = worst([tried.verdict, reason]) ?? reason;
+      whyNoneSent = worst([tried.verdict, whyNoneSent]) ?? whyNoneSent;
       continue;
     }
-    last = tried.value;
-    if (yield* hasCompleted(ctx, last)) break;
+    lastAttempt = tried.value;
+    if (yield* hasCompleted(ctx, lastAttempt)) break;
   }
-  return last ?? end(reason);
+  return lastAttempt ?? end(whyNoneSent);
 }
 
 function judgeTtl(redis: RedisTarget, node: string, ttl: number, evidence: readonly string[]): TestResult<SharedCacheKind> {
@@ -106,10 +113,10 @@ function* judgeAbsent(
     const ttl = ttlResponse.kind === 'value' ? ttlResponse.value.ttl : undefined;
     if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
   }
-  const elsewhere = keys.find((one) => !one.startsWith(expectedPrefix));
-  if (elsewhere !== undefined) {
-    // After its prefix, every cache key begins with `endpoint:`.
-    const foundUnder = elsewhere.split('endpoint:')[0] ?? '';
+  const keyUnderOtherPrefix = keys.find((one) => !one.startsWith(expectedPrefix));
+  if (keyUnderOtherPrefix !== undefined) {
+    // After its prefix, the Redis key of every cached response begins with `endpoint:`.
+    const foundUnder = keyUnderOtherPrefix.split('endpoint:')[0] ?? '';
     const isDefault = foundUnder === ctx.contract.defaultResponsePrefix;
     const reason = `a chat through ${node} is cached under ${foundUnder} instead of ${expectedPrefix}`;
     return fail('key-elsewhere', reason, evidence, { foundUnder, expectedPrefix, isDefault });
@@ -164,6 +171,7 @@ interface FirstWrite extends CacheWriteResult {
   readonly untried: readonly CachedModel[];
 }
 
+/** Runs the write test on a node, with the first of the writers whose chat completes. */
 function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
   const { redis } = ctx.cluster;
   if (redis === undefined) end(undeclared('redis', 'no Redis is declared'));
@@ -187,7 +195,7 @@ const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'k
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = shared(
-  // The cache key is constant, so this runs once for all test cases of a run.
+  // `shared` memoizes by this string. It is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
     return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);

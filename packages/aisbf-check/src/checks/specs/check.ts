@@ -13,15 +13,18 @@ import { noneDeclared } from '../core/declare.js';
 import { notEvaluated } from '../core/results.js';
 import { destinationOf } from '../scenarios/route-chat.js';
 
-// A spec is a test that the user writes in YAML: requests and their expected responses.
+// This check runs the user's specs. It deals with 3 things:
+// - A spec is what the user writes in YAML: requests and their expected responses.
+// - A test case only names one execution of a spec: the spec's name (in `part`), an identity, and a node or the balancer.
+// - A test (`SpecTest`) is a test case with its spec looked up, so that it can be run.
 
-/** Returns the spec of a test case with its identity and destination, or undefined if the cluster has no such spec. */
+/** Returns the test that a test case names, or undefined if the cluster has no such spec. */
 function testOf(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const spec = specOf(ctx.cluster, testCase);
   return spec && { ctx, spec, identity: testCase.identity ?? NOBODY, origin: destinationOf(testCase) };
 }
 
-/** Returns the test of a test case, or undefined if the test is skipped and so sends nothing. */
+/** Returns the test that a test case names, or undefined if it is skipped and so sends nothing. `whyNotRun` returns the result of a skipped test. */
 export function runnableTest(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const test = testOf(ctx, testCase);
   return test === undefined || whyNotRun(ctx, test.spec, test.identity) !== undefined ? undefined : test;
@@ -33,7 +36,7 @@ function worstCaseParts(testCase: TestCase, ctx: CheckContext): readonly CostPar
   return test === undefined ? [] : maxCostParts(test);
 }
 
-/** Runs the user's specs. Each test case is one spec, as one identity, on one node or through the balancer. */
+/** The check that runs the user's specs. */
 export const specs: Check<SpecResultKind> = defineCheck({
   id: SPECS_CHECK,
   title: 'every spec is met, on every node and through the balancer',
@@ -41,15 +44,17 @@ export const specs: Check<SpecResultKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: ({ cluster }) => ((cluster.specs ?? []).length === 0 ? noneDeclared('specs') : undefined),
-  // The check as a whole needs no permission. A spec that lacks one says so in its own result.
+  // `needs` lists alternative sets of permissions. A single empty set means that the check as a whole needs none.
+  // A spec that lacks a permission says so in its own result.
   needs: () => [[]],
-  // The test cases. The `part` of each is the name of its spec.
+  // `cells` lists the test cases.
   cells: (ctx) => (ctx.cluster.specs ?? []).flatMap((spec) => testCasesOf(ctx, spec)),
   worstCase(testCase, ctx) {
     const addUp = costCounter();
     return addUp(worstCaseParts(testCase, ctx));
   },
   worstCaseParts,
+  // Runs one test case and returns its result.
   *judge(testCase, ctx) {
     const test = testOf(ctx, testCase);
     if (test === undefined) return notEvaluated('withheld', `the record has no spec ${testCase.part}`, [], { because: 'not-asked' });

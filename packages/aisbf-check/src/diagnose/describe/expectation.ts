@@ -6,7 +6,11 @@ import { destinationName } from '../../model/key.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** Tells users what to expect when they repeat a failed request by hand. */
+// A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command, which
+// says what the run got: `; # 403 here, 200 on aisbf-1`. An `Exchange` is a request with its response (`http`), if there was one.
+// An address is a node or the balancer. `oncePer` memoizes a function for each run (`view`).
+
+/** What users should expect when they repeat a failed request by hand. */
 export interface Expectation {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
@@ -18,21 +22,28 @@ export interface Expectation {
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
+/** Keeps only the fields of a chat's body that make 2 chats the same request. Any other kind of body becomes `{}`. */
 const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
 /** Returns a key that is equal for the same request to any address. It ignores the prompt, because each chat has a different one. */
-const shapeOf = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
+const requestSignature = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
 /** Every HTTP request that the run sent. */
 export const sentExchanges = oncePer((view: RunView) => httpExchanges(view.seen.all()));
 
-const byShapeAndAddress = oncePer((view: RunView) => {
-  const shapes = [...groupedBy(sentExchanges(view), ({ request }) => shapeOf(request))];
-  return new Map(shapes.map(([shape, equal]) => [shape, groupedBy(equal, ({ request }) => destinationName(request.to))]));
+/** Groups the run's exchanges by {@link requestSignature}, and each group by the address that the requests went to. */
+const exchangesBySignatureAndAddress = oncePer((view: RunView) => {
+  const signatureGroups = [...groupedBy(sentExchanges(view), ({ request }) => requestSignature(request))];
+  return new Map(
+    signatureGroups.map(([signature, equalExchanges]) => [
+      signature,
+      groupedBy(equalExchanges, ({ request }) => destinationName(request.to)),
+    ]),
+  );
 });
 
-/** The keys of the requests that decided a passed test case. The deciding request is the first item of a result's evidence. */
+/** The keys of the requests that decided a passed test case (`cells` are the test cases). The deciding request comes first in a result's evidence. */
 const passedKeys = oncePer((view: RunView) => new Set(view.cells.filter(passed).map(({ verdict }) => verdict.evidence[0])));
 
 export const resultOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
@@ -43,23 +54,24 @@ export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =
 
 /** Compares the result of a request with the results of the same request, at the same address and on other nodes. */
 export function expectationOf(view: RunView, exchange: Exchange): Expectation {
-  const byAddress = byShapeAndAddress(view).get(shapeOf(exchange.request));
+  const byAddress = exchangesBySignatureAndAddress(view).get(requestSignature(exchange.request));
   const atSameAddress = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
   const result = resultOf(exchange);
   const isHealthyInstead = (other: Exchange): boolean => resultOf(other) !== result && isHealthy(view, other);
-  const node = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
-  const status = node === undefined ? undefined : byAddress?.get(node)?.[0]?.http?.status;
+  // The control is the first node on which every equal request got a different, healthy response.
+  const controlNode = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
+  const controlStatus = controlNode === undefined ? undefined : byAddress?.get(controlNode)?.[0]?.http?.status;
   return {
     result,
     times: atSameAddress.filter((other) => resultOf(other) === result).length,
     of: atSameAddress.length,
-    control: node === undefined || status === undefined ? undefined : { node, status },
+    control: controlNode === undefined || controlStatus === undefined ? undefined : { node: controlNode, status: controlStatus },
   };
 }
 
 /**
- * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. An interactive zsh does not recognize comments by default
- * (INTERACTIVE_COMMENTS), so without the semicolon curl would treat these words as hosts and send them the token.
+ * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. The semicolon ends the command before it. This matters in an interactive zsh,
+ * which by default does not treat `#` as a comment (INTERACTIVE_COMMENTS): curl would take the words for hosts and send them the token.
  */
 export function expectationComment({ result, times, of, control }: Expectation): string {
   const share = times === of ? '' : ` in ${times} of ${of}`;
@@ -67,7 +79,7 @@ export function expectationComment({ result, times, of, control }: Expectation):
   return `; # ${result} here${share}${comparison}`;
 }
 
-/** Returns the shell comment for a command that repeats the selected requests. It is empty if no status shows a failure. */
+/** Returns the shell comment for the first unhealthy request among those that a command repeats (`isRepeated`), or '' if all were healthy. */
 export function commentOnFirstFailure(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
   const failure = sentExchanges(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
   return failure === undefined ? '' : expectationComment(expectationOf(view, failure));

@@ -9,12 +9,13 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
 
 // Finds slow AI providers that block whole nodes: while a node waits for such a provider, it serves no other request.
-// An observation is a request (`question`) with its outcome and timing.
+// An observation is a request (`question`) with its outcome and timing. When a chat is slow, the run sends a trivial "side probe" to the
+// same node. If the side probe has to wait too, the whole node has stalled (`showsStandstill`). If not, it is responsive.
 
 /** After a stalled node resumes, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
 
-/** The probe that detects a stall is sent `SLOW_CHAT_MS` into a chat, and must then wait as long again. Shorter stalls go unnoticed. */
+/** The side probe is sent `SLOW_CHAT_MS` into a chat, and shows a stall only if it then waits as long again. Shorter stalls go unnoticed. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
 export type HttpObservation = Observation & { readonly question: HttpRequest };
@@ -42,13 +43,16 @@ export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObser
 /** A provider that was slow in every call, and during whose calls the nodes served no other request. */
 export interface BlockingProvider {
   readonly provider: string;
-  /** These chats called the provider directly and were not streamed. */
+  /** These chats named the provider itself, rather than a group of providers, and were not streamed. */
   readonly calls: readonly HttpObservation[];
 }
 
 const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
 
-/** Only a completion or a timeout measures how long a provider takes. */
+/**
+ * True if the request's duration shows how long one provider takes. It must be an unstreamed chat that names the provider itself (`direct`),
+ * and must have completed or timed out. Chats to a node of another environment, such as staging (a `neighbour`), do not count.
+ */
 function measuresProvider({ question, outcome }: HttpObservation): boolean {
   if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
   return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : readResponse(question, outcome).meaning.code === 'completed';
@@ -72,8 +76,9 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
     calls,
   }));
   const slow = providers.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
-  // A caller whose every request is slow waits for the lookup of its token, not for its provider.
+  // These callers got at least 1 quick response. Any other caller may be waiting for the lookup of its token, not for a provider.
   const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
+  // A candidate is slow on several nodes, stalls them more often than not, and was called by one of the quick callers.
   const candidates = slow.filter(
     ({ calls }) =>
       isOnSeveralNodes(view, calls) &&
@@ -82,15 +87,15 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   );
   // A real blocker is also slow in a call that overlaps with no call of another candidate.
   const blockers = candidates.filter(({ provider, calls }) => {
-    const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
-    return calls.some((call) => !otherCalls.some((other) => mayOverlapOnNode(call, other)));
+    const callsOfOtherCandidates = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
+    return calls.some((call) => !callsOfOtherCandidates.some((other) => mayOverlapOnNode(call, other)));
   });
   if (providers.length === 1 || slow.length < providers.length) return blockers;
   // All of several providers are slow, so they may wait for something that they share. The blockers are to blame only if every other call
   // merely queued behind one of them.
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
-  const otherCalls = firstChats.filter((call) => !blockingCalls.includes(call));
+  const nonBlockingCalls = firstChats.filter((call) => !blockingCalls.includes(call));
   const endedWithBlocker = (call: HttpObservation): boolean =>
     blockingCalls.some((blocking) => mayOverlapOnNode(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
-  return otherCalls.length > 0 && otherCalls.every(endedWithBlocker) ? blockers : [];
+  return nonBlockingCalls.length > 0 && nonBlockingCalls.every(endedWithBlocker) ? blockers : [];
 }

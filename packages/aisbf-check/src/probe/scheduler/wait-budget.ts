@@ -21,7 +21,10 @@ function targetOf(request: Request): string {
   return request.kind === 'sql' ? 'MySQL' : 'Redis';
 }
 
-/** Returns the links that a chat may use, such as `openai on node-1`. A route with unknown providers is one link for the whole cluster. */
+/**
+ * Returns the provider links that a chat may use. A link is one provider as reached from one target, such as `openai on node-1`.
+ * If the providers behind a route are unknown, the route itself counts as a single link for the whole cluster.
+ */
 function providerLinksOf(request: Request): readonly string[] {
   if (request.kind !== 'http' || request.chat === undefined) return [];
   const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
@@ -37,6 +40,7 @@ function providerLinksOf(request: Request): readonly string[] {
 export class WaitBudget {
   /** What has stalled. For a chat this is the provider link and not the node, because a hanging provider leaves the node worth probing. */
   readonly #stalled = new Set<string>();
+  /** The provider links over which at least 1 chat has ended. */
   readonly #triedLinks = new Set<string>();
   readonly #minRunMs: number;
   #stalledMs = 0;
@@ -45,6 +49,7 @@ export class WaitBudget {
   #lastResponseMs = 0;
   #chatsInFlight = 0;
   #lastChatEndMs = Number.NEGATIVE_INFINITY;
+  /** Set once the stalls have reached `MAX_STALLED_MS` and the run is also at least `#minRunMs` old. It is never reset. */
   #isUsedUp = false;
 
   /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
@@ -83,6 +88,7 @@ export class WaitBudget {
     if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
     const stalledName = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
     if (stalledName === undefined) return undefined;
+    // The stalls have exceeded their limit, but a young run skips nothing. Time in which this machine was starved does not add to its age.
     this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
     if (!this.#isUsedUp) return undefined;
     return withheld(
@@ -94,7 +100,7 @@ export class WaitBudget {
   #maySkip(request: Request): boolean {
     const isStepOfUserTest = request.step !== undefined;
     if (isStepOfUserTest) return false;
-    // The operation `watched` only fetches what a background poll of Redis has already measured.
+    // Apart from chats, only reads may be skipped. Writes and clean-up are always sent.
     if (request.kind !== 'http' || request.chat === undefined) return request.effect === 'read';
     // The first chat over each link, and the repeat of a late chat, are always sent. They show whether a provider is the cause.
     const isRepeat = request.chat.confirms !== undefined;
@@ -109,6 +115,7 @@ export class WaitBudget {
     // Chats that are sent concurrently (`atOnce`) delay each other, so their lateness is no stall.
     if (request.chat !== undefined) return isLateChat && request.chat.atOnce !== true ? sentMs : undefined;
     const { status, headersMs } = outcome.answer;
+    // A request that is padded to a large size (`bodyBytes`) may be slow only because of its upload.
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     // A healthy node may serve nobody while it waits for a slow model.
     if (this.#chatsInFlight > 0 || this.#lastChatEndMs > sentMs) return undefined;

@@ -38,7 +38,7 @@ function hasSucceeded(result: ChatResult): boolean {
   return contentOf(result) !== '';
 }
 
-/** Sends the chat to the chosen rotation. A choice that is not a rotation fails, as it does for unstreamed chats on released nodes. */
+/** Sends the chat to the chosen rotation. A choice that is not a rotation fails, as it does for unstreamed chats on real AISBF. */
 function chatWithChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
   const { node, owner, request, caller } = chat;
   const rotation = owner.rotations.get(choice);

@@ -28,7 +28,7 @@ export interface ChatResponse {
 
 /**
  * The result of a chat: a completion, an HTTP error (`failed`) or a stream. The fake keeps `dict` and `object` completions apart because
- * released nodes do: their failover headers, usage rows and autoselect routes work only with `dict`.
+ * real AISBF does: its failover headers, usage rows and autoselect routes work only with `dict`.
  */
 export type ChatResult =
   | ChatResponse

@@ -17,7 +17,7 @@ export interface RouteCall {
 
 const globalOwner = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
 
-/** Formats the keys as a Python list, as the error messages of released AISBF do. */
+/** Formats the keys as a Python list, as the error messages of real AISBF do. */
 export const keysText = (map: ReadonlyMap<string, unknown>): string => repr([...map.keys()]);
 
 /** Handles a chat for the global rotation `id`, which has no `rotation/` prefix. */

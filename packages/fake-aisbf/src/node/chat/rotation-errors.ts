@@ -4,8 +4,8 @@ import type { FakeNode } from '../node.js';
 import { dumps, repr } from '../python.js';
 import { type ChatResult, unixNow } from './chat-types.js';
 
-// A rotation is a list of providers with failover. When all of them fail, released AISBF returns a completion whose text describes the
-// failure. This file builds that completion. `dumps` and `repr` format values as Python does.
+// A rotation is a list of providers with failover. When all of them fail, real AISBF returns a completion whose text describes the
+// failure. This file builds that completion. `pythonJsonDumps` and `pythonRepr` format values as Python does.
 
 interface Failure {
   readonly node: FakeNode;

@@ -31,7 +31,7 @@ export async function availableMembers(
       skipped.push(id);
       continue;
     }
-    // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on released nodes.
+    // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on real AISBF.
     const provider = await buildProvider(node, id, owner.ownerId);
     // A member that lists no models uses all models of its provider.
     const providerModels = (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));

@@ -12,7 +12,7 @@ import { allFailed, maxAttempts, noneAvailable } from './rotation-errors.js';
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimate, recordResponse } from './usage.js';
 
-// A rotation is a list of providers with failover. This file handles its chats as released AISBF does.
+// A rotation is a list of providers with failover. This file handles its chats as real AISBF does.
 // A completion of the kind `dict` was built by AISBF itself, and one of the kind `object` comes from a provider's SDK.
 
 /** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
@@ -58,7 +58,7 @@ async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   await writeCached(node, request, NO_ENDPOINT, body);
   if (response.kind === 'object') return { kind: 'object', body };
   const bodyForClient = notice ? withNotice(body, notice) : body;
-  // A released node adds the notice to the very object that its memory cache holds, so later hits include the notice. Redis hits do not.
+  // Real AISBF adds the notice to the very object that its memory cache holds, so later hits include the notice. Redis hits do not.
   if (notice && node.responses.backend === 'memory') await writeCached(node, request, NO_ENDPOINT, bodyForClient);
   // Only completions that AISBF builds itself (`dict`) get a usage row here.
   await recordResponse(node, usageDetailsOf(attempt), { kind: 'dict', body });

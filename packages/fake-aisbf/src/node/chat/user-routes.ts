@@ -10,7 +10,7 @@ import { rotationChat } from './rotation.js';
 
 // These handlers serve chats below `/api/u/{username}`: the user's routes from the database and, for admins, the global routes.
 // A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
-// `node.quirks` holds the known bugs of released AISBF that the fake imitates, with their Python error messages.
+// `node.quirks` holds the known bugs of real AISBF that the fake imitates, with their Python error messages.
 
 /** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
 const NO_ENDPOINT = '';

@@ -92,7 +92,7 @@ async function countingFailures<T>(parts: ProviderCallContext, work: () => Promi
   }
 }
 
-/** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as released AISBF does. */
+/** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as real AISBF does. */
 export function ollamaChat(parts: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
   return countingFailures(parts, async () => {
     await checkConnection(parts);

@@ -10,10 +10,19 @@ import type { FindingDefinition, Wording } from '../definition.js';
 import { runRedisCli } from '../next-commands.js';
 import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
 
-// Defines the findings for a shared Redis that is unreachable or slow.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding, either `when` a condition holds or with a `detect` of their own.
+// Defines the findings for a shared Redis that is unreachable or slow. A finding is a diagnosed problem, which is derived from the results of
+// a run's test cases (`view`). In its titles, "here" is the machine that runs the checks, as opposed to the nodes.
+//
+// `detect` says when a finding is reported:
+// - `codes` (result codes) and `where` select the failed test cases, the `failures`. `component` names what is blamed for them.
+// - `when` is a further condition on all these failures together.
+// - `explains` returns other test cases that are only side effects, such as late chats, so that they get no finding of their own.
+// - `facts` are lines of evidence. A line that is built with the tag `fact` is dropped if one of its values is missing.
+//   `listed(failures, 'late')` lists the values of the field `late` in the data of the failures.
+// - `next` is the command that the user should run next.
+//
+// Each of the `variants` overrides parts of the finding. A variant applies if its `when` holds, or if its own `detect` matches.
+// `likely` lists possible causes, each with a way to confirm it. `symptom: null` means that none of the common symptoms applies.
 
 const UNREACHABLE_CAUSES: Wording['likely'] = [
   { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
@@ -30,13 +39,14 @@ const needsRedis = ({ seen: observations }: RunView, { verdict: result }: Judged
     return request?.kind === 'http' && request.needsCache === true;
   });
 
-/** True if requests are late on every node and over several providers. */
+/** True if requests are late on every node and over several providers. `lateForStore` returns the test cases that a store's outage delayed. */
 function isLateEverywhere(view: RunView): boolean {
   const late = lateForStore(view);
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
   return countDistinct('provider') > 1 && countDistinct('node') === nodesOf(view).length;
 }
 
+/** Returns a line of evidence if the nodes, too, seem to wait for Redis. */
 function waitingNodesFact(view: RunView): string | undefined {
   const late = lateForStore(view);
   return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'listings of models'} are late or unanswered: nodes wait for Redis`);
@@ -44,6 +54,7 @@ function waitingNodesFact(view: RunView): string | undefined {
 
 /** Compares the duration of the chats that ran during a stall of Redis with that of the other chats. */
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
+  // The result's data has `chatsMs: { met, others }`: the duration of the chats that met a stall, and that of the others.
   const stalledChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'met');
   const otherChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'others');
   const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);
@@ -63,6 +74,7 @@ export const cacheUnreachable = {
     where: (testCase) =>
       unresponsiveStoreOf(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
     explains: ({ view }) => [
+      // Without Redis, its clock cannot be read and the cache cannot be tested, and requests to the nodes are late or get no response.
       ...casesOf(view, 'clock-skew').filter(({ cell }) => cell.part === 'redis'),
       ...untestedCache(view).filter(isBlocked),
       ...waitingForStore(view),
@@ -117,6 +129,7 @@ export const cacheUnreachable = {
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
     'in-part': {
+      // Redis refused connections, and failed only for some probes, in separate outages, or for every nth probe.
       when: ({ view, failures }) =>
         failures.some((testCase) => hasErrorClass(testCase, 'store-refused')) && redisFailsIn(view, 'some', 'outages', 'every-nth'),
       title: 'The shared Redis is intermittently unreachable',
@@ -127,6 +140,7 @@ export const cacheUnreachable = {
         "Did Redis get a new password, ACL or TLS? Compare it with both `redis_password` settings in the nodes' aisbf.json, then with redis.url.",
       detect: {
         component: 'redis',
+        // Redis rejected the credentials or the TLS settings in redis.url. Late chats everywhere suggest that it rejects the nodes too.
         where: (testCase) => isAccessError(testCase, 'store-rejected', 'store-tls') && dataIs(testCase, 'setting', 'redis.url'),
         when: ({ view }) => isLateEverywhere(view),
         explains: ({ view }) => [...untestedCache(view), ...waitingForStore(view)],
