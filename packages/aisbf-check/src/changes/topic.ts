@@ -85,7 +85,7 @@ export function differingEntries(was: Values, now: Values): readonly Entry[] {
 }
 
 /**
- * Builds the `compare` function for values from {@link setOf}. Its sentences read `no longer has rotation quick`.
+ * Builds the `compare` function for values from {@link namesAsValues}. Its sentences read `no longer has rotation quick`.
  * @param noun returns the word for a member of the set (`rotation`), given the name of the sighting
  * @param affectedBy returns the components that an added or removed member affects
  */

@@ -2,7 +2,7 @@
  * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is far
  * below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
  *
- * `reads(n)` stands for n plain requests and `chats(n)` for n chats. Costs with the same label (the second argument) are counted once.
+ * `costOfReads(n)` stands for n plain requests and `costOfChats(n)` for n chats. Costs with the same label (the second argument) are counted once.
  * A test case's `part` says which of its check's tests it is.
  */
 

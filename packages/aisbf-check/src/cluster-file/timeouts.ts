@@ -34,7 +34,7 @@ const buildTimeouts = (timeoutOf: (key: TimeoutKey) => Timeout): Timeouts => ({
 
 const longer = (first: Timeout, second: Timeout): Timeout => (second.ms > first.ms ? second : first);
 
-/** Returns the time-outs of every request that is not a chat. `oncePer` caches the result for each `limits` object. */
+/** Returns the time-outs of every request that is not a chat. `memoizePerObject` caches the result for each `limits` object. */
 export const plainTimeouts = oncePer((limits: Limits): Timeouts => buildTimeouts((key) => ({ ms: limits[key], key: `limits.${key}` })));
 
 /** Returns the time-outs of a step in a user-defined test (spec) that sets its own `timeoutMs`. */

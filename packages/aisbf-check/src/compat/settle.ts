@@ -20,7 +20,7 @@ export function settle(seen: Seen, request: ProbeRequest): Settled {
     const observation = seen.get(request.key) ?? notSent(request);
     return { kind: 'answered', ...responseOf(request, observation) };
   } catch (error) {
-    // `responseOf` throws `Ended` if the observation holds no HTTP response.
+    // `responseOf` throws `TestCaseEnded` if the observation holds no HTTP response.
     if (error instanceof Ended) return { kind: 'verdict', verdict: error.verdict };
     throw error;
   }

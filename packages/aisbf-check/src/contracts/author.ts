@@ -48,7 +48,7 @@ export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author 
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
   if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
-  // `meaningOf` classifies the response to a chat.
+  // `classifyChatResponse` classifies the response to a chat.
   const { code, reachedProvider, detail } = meaningOf(responseView(http));
   const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);
   return reachedProvider && reportsProviderResult ? 'provider' : 'node';

@@ -20,7 +20,7 @@ export const maybeJson = (contentType: string): boolean => contentType === '' ||
 
 /**
  * Returns a response with its body parsed as JSON. A body that is incomplete or has another content type is not parsed, even if it looks
- * like JSON. `oncePer` caches the result for each response.
+ * like JSON. `memoizePerObject` caches the result for each response.
  */
 export const responseView: (response: HttpResponse) => ResponseView = oncePer(({ status, headers, body, incomplete }) => {
   const contentType = headers['content-type'] ?? '';

@@ -50,7 +50,7 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
 export function casesToRepeat(run: RunView, checks: readonly Check[], { most: maxRequests, allow }: RepeatLimits): readonly CaseId[] {
   // Specs, the user-defined tests, are never repeated.
   const view = withoutSpecs(run);
-  // `remainderOf` returns the unexplained test cases of each check that has an unexplained failure.
+  // `unexplainedCasesOf` returns the unexplained test cases of each check that has an unexplained failure.
   const noneExplained = new Set<CaseId>();
   if (remainderOf(view, noneExplained).length === 0) return [];
   // The diagnosis rules explain the failures with a known pattern. A statistical comparison attributes the others to a cause.

@@ -17,7 +17,7 @@ const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || s
 /** Returns the result of the nth repetition as a list of one. The list is empty if the repetition is incomplete or inconclusive. */
 function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
-    // `replay` feeds the recorded responses to the check. `notSent` stands in for each response that the record lacks.
+    // `replay` feeds the recorded responses to the check. `notSentPlaceholder` stands in for each response that the record lacks.
     const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSent);
     if (result === undefined || missingResponses > 0) return [];
     return isConclusive(result) ? [result] : [];

@@ -27,7 +27,7 @@ const targetsByRoute = ({ cluster, contract }: CheckContext): ReadonlyMap<string
     }),
   );
 
-/** `countedCases` labels its test cases with the id of a check, which is not needed here. */
+/** `casesWithOneUsageRow` labels its test cases with the id of a check, which is not needed here. */
 const NO_CHECK_ID = '';
 /** The name of the group for all test cases that cannot be split off. */
 const SHARED_GROUP = '';

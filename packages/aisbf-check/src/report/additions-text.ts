@@ -50,7 +50,7 @@ const PERMISSIONS = [
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
   const permission = PERMISSIONS.find(({ effect }) => additions.some(({ label }) => label === `--allow ${effect}`));
-  // `diagnoseAgain` returns the command line that repeats a run, limited by the given filters.
+  // `rerunDiagnoseCommand` returns the command line that repeats a run, limited by the given filters.
   const noFilters = {};
   if (permission !== undefined) {
     const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission.effect] };

@@ -79,7 +79,7 @@ const presence: Topic = {
   id: 'presence',
   read: (view) =>
     probesBy(view, targetOf).flatMap(({ component, probes }) =>
-      // The background monitor of Redis (`isWatch`) has a result even if Redis is down.
+      // The background monitor of Redis (`isRedisMonitor`) has a result even if Redis is down.
       singleSighting(component, presenceIn(probes.filter((probe) => !isWatch(probe)))),
     ),
   compare: compareSingleValue((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),

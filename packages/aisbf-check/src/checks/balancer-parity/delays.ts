@@ -1,6 +1,6 @@
 /**
  * Detects a balancer that delays responses. A read (a request that is not a chat) through the balancer is compared with controls: requests
- * sent directly to the nodes. `lateAlone` returns the responses that were late while the controls were on time.
+ * sent directly to the nodes. `lateWhileOthersFast` returns the responses that were late while the controls were on time.
  * The `Judging` generators yield requests for the runner to send.
  */
 

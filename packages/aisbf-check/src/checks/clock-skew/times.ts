@@ -43,7 +43,7 @@ function localClockAdjustmentMs(readings: readonly Observation[]): number {
 
 /**
  * Waits until all test cases are idle, then collects the readings of all clocks. Callers pass the number of their loop iteration (turn).
- * `shared` caches the result under that number, so it is computed once for all test cases.
+ * `sharedAcrossCases` caches the result under that number, so it is computed once for all test cases.
  */
 export const collectClockReadings = shared(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();

@@ -57,7 +57,7 @@ export interface Saves {
 
 /**
  * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case
- * if no dashboard accepts the login. `shared` runs this once per account for all test cases.
+ * if no dashboard accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
  */
 export const savesOf = shared(
   ({ account }: DashboardUser) => account.id,

@@ -57,7 +57,7 @@ function responsesWithSuffix(responses: Responses, suffix: string): Responses {
 /**
  * Repeats a test case with new requests.
  *
- * @param ctx the result of {@link contextAgain}; pass the same object to all test cases of a repetition, so that they still share work
+ * @param ctx the result of {@link contextForRepetition}; pass the same object to all test cases of a repetition, so that they still share work
  * @returns undefined if the test case cannot be repeated
  */
 export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {

@@ -5,7 +5,7 @@ import { type Judging, resultOf } from './judging.js';
 
 /**
  * Evaluates one test case of a check. The generator yields the requests that the check wants sent, and returns the test result.
- * A check may also exit early by throwing its result; `resultOf` catches that and returns it.
+ * A check may also exit early by throwing its result; `valueOrEarlyResult` catches that and returns it.
  */
 export function* judgeCase(check: Check, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
   return yield* resultOf(check.judge(testCase, ctx));

@@ -1,4 +1,4 @@
-/** Selects the nodes, identities (API tokens) and routes of a cluster file that the checks work with. `oncePer` caches a result per cluster. */
+/** Selects the nodes, identities (API tokens) and routes of a cluster file that the checks work with. */
 
 import type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
 import type { Effect } from '../../model/effect.js';

@@ -70,7 +70,7 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
 
 /**
  * Logs an account in, takes the first nodes that accept the login as anchors, and presents their sessions to all nodes. Ends the test case
- * if no node accepts the login. `shared` runs this once per account for all test cases.
+ * if no node accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
  */
 export const sessionsOf = shared(
   ({ id }: DashboardAccount) => id,

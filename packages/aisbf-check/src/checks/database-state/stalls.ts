@@ -88,7 +88,7 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const lateFromMs = usualDurationMs(comparable) + LATE_NODE_MS;
   const late = comparable.filter(({ tookMs }) => tookMs >= lateFromMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
-  // `lateAlone` returns the lookups that paused while other requests went through.
+  // `lateWhileOthersFast` returns the lookups that paused while other requests went through.
   const hasPaused = lateAlone(late, responded.map(spanOf), PAUSE_MS).length > 1;
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || momentsOf(late) >= MIN_LATE_PERIODS;
 }

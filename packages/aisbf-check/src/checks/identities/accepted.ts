@@ -1,6 +1,6 @@
 /**
  * Tests that a node accepts the identities (API tokens) of the cluster file. The `Judging` generators yield requests for the runner to send.
- * A generator may exit early by throwing its test result, which `resultOf` catches.
+ * A generator may exit early by throwing its test result, which `valueOrEarlyResult` catches.
  */
 
 import type { Identity } from '../../cluster-file/cluster.js';

@@ -6,7 +6,7 @@ import { slownessOf } from '../../patterns/slowness.js';
 const MIN_LONG_RESPONSE_BYTES = 4000;
 
 /**
- * Returns how long the body of each long response took to arrive, as a time span. `slownessOf` compares spans that cover the same period.
+ * Returns how long the body of each long response took to arrive, as a time span. `detectConstantSlowness` compares spans that cover the same period.
  * A slow node gets to its long responses later than the other nodes, so every span is shifted to start at 0.
  */
 const transfersOf = (exchanges: readonly Exchange[]) =>

@@ -14,7 +14,7 @@ export function sourceOf(file: string, bytes: Buffer): string {
     throw new OwnCheckError(file, `its name ends with ${extension}`, `rename it to end with ${extension.toLowerCase()}`);
   if (encodingOf(bytes) !== 'utf-8') throw new OwnCheckError(file, 'it is saved as UTF-16', 'save it as UTF-8');
   const source = bytes.toString();
-  // Decoding turns invalid bytes into the character `UNDECODED`. They are harmless in comments.
+  // Decoding turns invalid bytes into the character `REPLACEMENT_CHARACTER`. They are harmless in comments.
   const badLineIndex = source.split('\n').findIndex((line) => line.replace(COMMENT, '').includes(UNDECODED));
   if (badLineIndex >= 0) throw new OwnCheckError(file, `line ${badLineIndex + 1} is not UTF-8`, 'save the file as UTF-8');
   if (/^\s*```/.test(source)) throw new OwnCheckError(file, 'it begins with a Markdown fence (```)', 'remove both fence lines');

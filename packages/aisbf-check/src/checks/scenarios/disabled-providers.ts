@@ -76,7 +76,7 @@ export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-coo
 /** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
 export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
   const { provider } = chat.factors;
-  // `meaningOf` waits for the response to the chat and classifies it, for example as `in-cooldown`.
+  // `sendAndClassifyChat` waits for the response to the chat and classifies it, for example as `in-cooldown`.
   const meaning = yield* meaningOf(chat);
   if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;
   const observations = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));

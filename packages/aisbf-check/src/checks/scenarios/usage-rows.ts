@@ -54,7 +54,7 @@ export function completionRoute(ctx: CheckContext): CountedChat | undefined {
 }
 
 /**
- * Like {@link completionRoute}, but returns undefined unless the run may send chats (`spends`) and write to the database (`mutates`).
+ * Like {@link chatThatWritesUsage}, but returns undefined unless the run may send chats (`spends`) and write to the database (`mutates`).
  * The write is a test token. A node that accepts that token uses the declared database, so its usage rows must appear there.
  */
 export const countedRoute = (ctx: CheckContext): CountedChat | undefined =>

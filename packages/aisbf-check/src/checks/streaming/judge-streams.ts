@@ -22,7 +22,7 @@ import type { StreamingKind } from './kind.js';
 import { asStream, balancerStreams, nodeStreams, spreadsOn } from './streams.js';
 import type { StreamTiming } from './timing.js';
 
-// Evaluates one test case of the check `streaming`. Its `Subject` is a route with the chat that calls it. A test case without a node goes
+// Evaluates one test case of the check `streaming`. Its `RouteAndChat` is a route with the chat that calls it. A test case without a node goes
 // through the balancer.
 
 type Result = TestResult<StreamingKind>;
@@ -85,7 +85,7 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
     STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
   if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
     if (testCase.node !== undefined) return result;
-    // The balancer fails only if the same stream completed on every node. `spreadsOn` has an entry for each node where it did.
+    // The balancer fails only if the same stream completed on every node. `longestSpreadByNode` has an entry for each node where it did.
     const completing = yield* spreadsOn(ctx, chat);
     if (completing.size === probedNodes(ctx.cluster).length) return result;
   }

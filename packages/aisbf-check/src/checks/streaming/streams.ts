@@ -119,7 +119,7 @@ const steadySpread = shared(
 );
 
 /**
- * Like {@link spreadsOn}, but returns the shortest spread of several streams. A brief stall of this process can stretch one stream, but
+ * Like {@link longestSpreadByNode}, but returns the shortest spread of several streams. A brief stall of this process can stretch one stream, but
  * hardly all of them.
  */
 export function* steadySpreadsOn(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {

@@ -52,7 +52,7 @@ function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter)
   });
 }
 
-/** Renders the comment lines at the top of an export: the short report, and what was removed. `REMARK` is the comment sign. */
+/** Renders the comment lines at the top of an export: the short report, and what was removed. `COMMENT_PREFIX` is the comment sign. */
 function headerComments(
   { view, document }: Assessment,
   { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,

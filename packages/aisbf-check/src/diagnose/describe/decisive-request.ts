@@ -46,7 +46,7 @@ function whatToLookAt(failure: Failure): string {
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  // `repeatChat` builds the curl command. If the response was too slow, the command also prints its duration.
+  // `repeatChatCommand` builds the curl command. If the response was too slow, the command also prints its duration.
   const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChat(failure.view, request) : undefined;
   return cameLate(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }

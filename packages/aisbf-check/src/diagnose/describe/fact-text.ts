@@ -5,7 +5,7 @@ import { joinAllNames } from './suspect-names.js';
 
 /**
  * Helpers that format the data of test results as facts: the lines of evidence that a finding shows. A record of an older release may lack a
- * value. A helper then returns undefined, and the template tag `fact` drops the whole line.
+ * value. A helper then returns undefined, and the template tag `factIfDefined` drops the whole line.
  */
 
 /** A field of the data of a result, or a function that reads a value from a test case. */

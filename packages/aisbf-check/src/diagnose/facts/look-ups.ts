@@ -121,7 +121,7 @@ export function lateForStore(view: RunView): readonly JudgedCase[] {
   return late.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
 }
 
-/** Like {@link lateForStore}, but adds the test cases that were blocked because chats got no response. */
+/** Like {@link casesDelayedByStore}, but adds the test cases that were blocked because chats got no response. */
 export function waitingForStore(view: RunView): readonly JudgedCase[] {
   const late = lateForStore(view);
   return late.some(isChat)

@@ -15,7 +15,7 @@ import { someFailureIs } from './match-queries.js';
 // Defines the findings for the rate limits that nodes and proxies apply to clients.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `variants` override fields in special cases. `map`, `listed` and `fromFailures` read a named field from the data of the test results.
+// `variants` override fields in special cases. `joinDistinct` and `listFromFailures` list the values of a field of the results' data.
 
 /** True if the rejections come from a proxy and never from a node. `basis.author` is the component that produced a response. */
 function isLimitedByProxy({ failures }: Match): boolean {

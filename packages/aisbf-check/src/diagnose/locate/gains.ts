@@ -5,7 +5,7 @@ import type { Partition } from './patterns.js';
 import type { Strata } from './strata.js';
 
 // A model is a set of causes that explains failed requests. This file estimates quickly how much one more cause would improve a model.
-// A stratum is a set of requests with the same node, route and so on. The `Members` of a cause are the strata that are exposed to it, each with
+// A stratum is a set of requests with the same node, route and so on. The `ExposedStrata` of a cause are those that it can affect, each with
 // a probability of exposure (its "share"), stored as an index in the `ShareTable`. A pattern pools strata that a model treats alike.
 
 /** Estimates the gain in log-likelihood from adding one more cause to a model, without refitting the model. */

@@ -20,9 +20,9 @@ import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// A "source" is a component, or a link between 2 components, at which requests fail. Its `Series` holds that component or those 2 ends (`site`),
+// A "source" is a component, or a link between 2 components, at which requests fail. Its `RequestSeries` holds that component or those 2 ends (`site`),
 // and the requests that passed through (`samples`). A source that fails only some requests breaks test cases of every kind, and each kind gets its
-// own claim (proposed finding). This file merges those claims. `restsOn(testCase, source)` is true if a request of the test case failed there.
+// own claim (proposed finding). This file merges those claims. `isBasedOnFailureIn(testCase, source)` is true if a request of the test case failed there.
 
 /** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
 const MISSING_DATA_CODES: readonly ResultCode[] = [

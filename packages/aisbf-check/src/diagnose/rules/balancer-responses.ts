@@ -31,8 +31,8 @@ import type { Claim, Rule } from '../rule.js';
 import { againstBalancer } from './balancer-claim.js';
 
 // The diagnosis rule for errors that the load balancer generates itself. It proposes claims (possible findings), each with evidence (`facts`)
-// and a command for the user to run (`next`). A `Responded` is a request with its response, and `reading.isFromGateway` is true if a proxy made
-// that response instead of AISBF. `responsesCase` is the test case that evaluates the balancer's responses as a whole.
+// and a command for the user to run (`next`). In an exchange (a request with its response), `reading.isFromGateway` is true if a proxy made
+// that response instead of AISBF. `balancerReadsCase` is the test case that evaluates the balancer's responses as a whole.
 
 const BALANCER = 'balancer';
 const TOO_MANY_REQUESTS = 429;

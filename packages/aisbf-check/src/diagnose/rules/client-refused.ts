@@ -100,7 +100,7 @@ function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[
         `responses: ${quoteResponses(refused)}`,
         `${unique(refused.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
-      // `withoutPeers` adds the comparisons that had no other node left to compare with.
+      // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
       explains: [...explains, ...withoutPeers(view)],
     }),
   ];

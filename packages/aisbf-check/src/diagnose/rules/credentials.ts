@@ -29,7 +29,7 @@ import { exchangedTokens } from './exchanged-tokens.js';
 
 // This rule returns claims (proposed findings) for identities whose token every node rejects. An identity is a token in the cluster file,
 // declared as either a user's token or a global one. `view.cells` holds the test cases, and `testCase.cell` their node and identity.
-// `acceptedCases` returns the test cases that ask whether a node accepts an identity, whether they passed or not.
+// `tokenAcceptanceCases` returns the test cases that ask whether a node accepts an identity, whether they passed or not.
 
 /** A mistake in a declared identity, with the reasons for rejection that reveal it. */
 interface CredentialMistake {

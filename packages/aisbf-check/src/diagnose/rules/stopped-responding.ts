@@ -75,7 +75,7 @@ export const stoppedResponding: Rule = {
           `${plural(responses, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${after.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
-        // `withoutPeers` adds the comparisons that had no other node left to compare with.
+        // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
         explains: [...view.cells.filter(isEffect), ...withoutPeers(view)],
         comparedWith: 'same-checks',
       }),

@@ -18,7 +18,7 @@ function diffLine(line: string): Markup {
 }
 
 function rowOf(testCase: JudgedCase): Markup {
-  // `text` and `texts` read a string and a list of strings from the data of the test case's result.
+  // `dataString` and `dataStrings` read a string and a list of strings from the data of the test case's result.
   const item = text(testCase, 'item');
   const majorityNodes = texts(testCase, 'majorityNodes').join(', ');
   const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;

@@ -15,7 +15,7 @@ export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPEC
 /** Returns the cluster of a run. A merged run adds the cluster of each machine (vantage) that took part, because their files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
 
-/** Indexes the specs of a run by name. `oncePer` caches the result for each run. */
+/** Indexes the specs of a run by name. `memoizePerObject` caches the result for each run. */
 const specsByName = oncePer((view: RunView): ReadonlyMap<string, Spec> => {
   const specs = clustersOf(view).flatMap((cluster) => cluster.specs ?? []);
   return new Map(specs.map((spec) => [spec.name, spec]));

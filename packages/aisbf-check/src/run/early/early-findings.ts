@@ -11,7 +11,7 @@ import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { CertaintyTracker } from './certainty-tracker.js';
 
 /*
- * An inspection diagnoses a snapshot (`Interim`) of a run in progress. Some test cases end only with the run, because they evaluate all its responses.
+ * An inspection diagnoses a snapshot (`RunSnapshot`) of a run in progress. Some test cases end only with the run, because they evaluate all its responses.
  * `atMs` counts from the start of the run, and `isIdle` means that no probe is pending. `waiting` describes the requests in flight: `long` if all have
  * waited for a while, `flowing` if some were only just sent, and undefined if there are none.
  */

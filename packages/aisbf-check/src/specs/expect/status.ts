@@ -7,7 +7,7 @@ import type { SpecResult } from '../call-result.js';
 import { type Mismatch, mismatch } from './mismatch.js';
 
 /*
- * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects. `Responded` holds a request, its HTTP response, and
+ * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects. An exchange holds a request, its response, and
  * a `reading`, which is our interpretation of that response. The reading's `meaning` classifies the body, for example as `completed`.
  */
 

@@ -29,7 +29,7 @@ export class SpecSource {
 
   /** Returns the errors or the warnings, each with its position in the file. */
   problems(kind: 'errors' | 'warnings'): readonly Problem[] {
-    // `problemsIn` adds the syntax errors of the YAML, which must not appear among the warnings.
+    // `locateProblems` adds the syntax errors of the YAML, which must not appear among the warnings.
     const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };
     return problemsIn(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
   }

@@ -55,7 +55,7 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
   );
   const itemsById = oncePer((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
 
-  // `shared` caches by the given key, so each value is read once and each item is compared once for all test cases.
+  // `sharedAcrossCases` caches by the given key, so each value is read once and each item is compared once for all test cases.
   const readValue = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
   const compareAcrossNodes = shared(
     ({ item }: AgreementItem) => item.id,

@@ -5,7 +5,7 @@ import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for nodes that do not accept each other's dashboard sessions.
-// In `detect`, `codes` and `where` select the `failures`, `when` must hold for them, and `facts` are the lines of evidence. A `fact` with a
+// In `detect`, `codes` and `where` select the `failures`, `when` must hold for them, and `facts` are the lines of evidence. A `factIfDefined` with a
 // missing value is undefined. `variants` override parts of a finding in special cases.
 
 /** True for the sub-test that compares whose sessions each node accepts. Its result lists those nodes in `honours`. */

@@ -122,7 +122,7 @@ export const schemaBehind = {
       ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
       ...usersWithoutMysql(view),
     ],
-    // A `fact` template is undefined if one of its values is, so the text after `??` is the fallback.
+    // A `factIfDefined` template is undefined if one of its values is, so the text after `??` is the fallback.
     facts: ({ failures }) => [fact`missing: ${listed(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed'],
   },
   values: { nodes: ({ view }) => nodesOf(view).join(', ') },

@@ -16,7 +16,7 @@ import { someFailureHas } from '../match-queries.js';
 // Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `view.cells` holds all test cases of the run. `count`, `flag`, `dataIs` and `listed` read a named field from the data of a test result.
+// `view.cells` holds all test cases of the run. `joinDistinct` lists the values of a named field in the data of the test results.
 
 const OUTAGE_CAUSES: Wording['likely'] = [
   {

@@ -20,7 +20,7 @@ import { runDoctor } from '../next-commands.js';
 // Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `count`, `dataIs`, `hasData` and `listed` read a named field from the data of a test result. `view.cells` holds all test cases of the run.
+// `view.cells` holds all test cases of the run. `joinDistinct` lists the values of a named field in the data of the test results.
 
 const MAX_PROCESS_FACTS = 5;
 

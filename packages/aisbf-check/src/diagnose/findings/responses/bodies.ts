@@ -10,7 +10,7 @@ import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, serv
 // Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `variants` override fields in special cases. `firstValue`, `listed` and `text` read a named field from the data of the test results.
+// `variants` override fields in special cases. `firstValue`, `joinDistinct` and `dataString` read a named field from the data of the test results.
 
 const NODE_LIMIT_CHECK =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';

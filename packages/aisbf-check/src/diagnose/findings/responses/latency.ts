@@ -29,7 +29,7 @@ import { someFailureHas } from '../match-queries.js';
 // Defines the findings for nodes and balancers that respond slowly or hang.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `count`, `flag`, `text` and `listed` read a named field from the data of a test result. `testCase.cell` says what was tested.
+// `dataNumber`, `dataFlag`, `dataString` and `joinDistinct` read a named field from the data of a test result. `testCase.cell` says what was tested.
 
 /** A delay below this makes only a warning, unless a declared limit is exceeded too. */
 const MIN_ERROR_DELAY_MS = 1000;

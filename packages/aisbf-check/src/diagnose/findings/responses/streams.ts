@@ -12,7 +12,7 @@ import { resendChat } from '../next-commands.js';
 // Defines the findings for streamed responses that are buffered or truncated.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `listed` reads a named field from the data of a test result, and `testCase.cell` says what was tested.
+// `joinDistinct` reads a named field from the data of a test result, and `testCase.cell` says what was tested.
 
 /** The number of streams that a finding describes as examples. */
 const MAX_BALANCER_EXAMPLES = 1;

@@ -20,7 +20,7 @@ import type { LevelExposure, Observation } from '../observation.js';
 
 // Converts test results into observations, the input of the statistical search for causes. An observation says that `failed` out of `of`
 // requests failed, and which components those requests passed through (`met`). A component has a kind (`factor`, such as node) and a name
-// (`level`, such as aisbf-2). `count`, `map` and `text` read a named field from the data of a test result.
+// (`level`, such as aisbf-2). `dataNumber`, `dataObject` and `dataString` read a named field from the data of a test result.
 
 /** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
 export type ComparedFactor = (typeof countedFactors)[number] | 'store' | 'check';
@@ -39,7 +39,7 @@ const countsIn = (entry: Json): Counts => ({
 /** The context that is needed to find the components on the path of a test case. */
 interface Paths {
   readonly storesOf: StoresOf;
-  /** The providers that {@link namedProviders} returns for the compared test cases. */
+  /** The providers that {@link selfIdentifyingProviders} returns for the compared test cases. */
   readonly named: ReadonlySet<string>;
 }
 

@@ -70,5 +70,5 @@ export class Dispatchers {
   }
 }
 
-/** Returns the key of a target's pool. `oncePer` caches it for each target object. */
+/** Returns the key of a target's pool. `memoizePerObject` caches it for each target object. */
 const keyOf = oncePer((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));
