@@ -8,7 +8,7 @@ import type { Chat } from '../scenarios/identity-chat.js';
 import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
 // Finds the node that uses a stray key, which is a Redis key under a prefix that the cluster file does not declare.
-// For every chat, a node reads the provider's on/off switch (`PROVIDER_SWITCH_KEY`) under the prefix that the node really uses.
+// For every chat, a node reads the provider's on/off switch (`PROVIDER_DISABLED_KEY_PREFIX`) under the prefix that the node really uses.
 // Redis reports each key's idle time, which is the time since its last use. If a chat through a node resets the idle time of the stray
 // switch key, that node uses the undeclared prefix.
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.

@@ -73,7 +73,7 @@ export function withSharedReads({ requests, completions }: Cost, { node }: TestC
 const USUAL_PROVIDERS = 3;
 
 /**
- * Returns the estimated cost of one chat over a declared route. The second argument of `chats` and `reads` is a label. Costs with the same
+ * Returns the estimated cost of one chat over a declared route. The second argument of `costOfChats` and `costOfReads` is a label. Costs with the same
  * label stand for the same requests, and are counted once, even across checks.
  */
 export const usualRouteChat = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>

@@ -18,7 +18,7 @@ export interface CountedChat {
 const COUNT_SQL =
   'SELECT COUNT(*) AS n FROM user_token_usage g JOIN user_api_tokens t ON t.id = g.token_id WHERE t.token = ? AND g.provider_id = ?';
 
-/** True if the query was built by {@link usageCount}. */
+/** True if the query was built by {@link usageCountRequest}. */
 export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT_SQL;
 
 /**

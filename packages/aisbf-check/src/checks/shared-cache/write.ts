@@ -28,7 +28,7 @@ import { writersOf } from './writers.js';
 // - A "bracket" is a probe with 2 steps: it sends the chat, and then reads the TTL of the expected Redis key.
 // - A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`. `end` stops the test case with
 //   a result, like `throw`, and `attempt` catches that.
-// - `shared` memoizes such a function, so that all test cases of a run share one execution for each node.
+// - `sharedAcrossCases` memoizes such a function, so that all test cases of a run share one execution for each node.
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
@@ -195,7 +195,7 @@ const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'k
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = shared(
-  // `shared` memoizes by this string. It is constant, so this runs once for all test cases of a run.
+  // `sharedAcrossCases` memoizes by this string. It is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
     return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);

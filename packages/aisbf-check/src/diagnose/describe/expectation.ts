@@ -8,7 +8,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 
 // A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command, which
 // says what the run got: `; # 403 here, 200 on aisbf-1`. An `Exchange` is a request with its response (`http`), if there was one.
-// An address is a node or the balancer. `oncePer` memoizes a function for each run (`view`).
+// An address is a node or the balancer. `memoizePerObject` memoizes a function for each run (`view`).
 
 /** What users should expect when they repeat a failed request by hand. */
 export interface Expectation {

@@ -17,8 +17,8 @@ import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
 // - `codes` (result codes) and `where` select the failed test cases, the `failures`. `component` names what is blamed for them.
 // - `when` is a further condition on all these failures together.
 // - `explains` returns other test cases that are only side effects, such as late chats, so that they get no finding of their own.
-// - `facts` are lines of evidence. A line that is built with the tag `fact` is dropped if one of its values is missing.
-//   `listed(failures, 'late')` lists the values of the field `late` in the data of the failures.
+// - `facts` are lines of evidence. A line that is built with the tag `factIfDefined` is dropped if one of its values is missing.
+//   `joinDistinct(failures, 'late')` lists the values of the field `late` in the data of the failures.
 // - `next` is the command that the user should run next.
 //
 // Each of the `variants` overrides parts of the finding. A variant applies if its `when` holds, or if its own `detect` matches.
@@ -39,7 +39,7 @@ const needsRedis = ({ seen: observations }: RunView, { verdict: result }: Judged
     return request?.kind === 'http' && request.needsCache === true;
   });
 
-/** True if requests are late on every node and over several providers. `lateForStore` returns the test cases that a store's outage delayed. */
+/** True if requests are late on every node and over several providers. `casesDelayedByStore` returns the test cases that a store's outage delayed. */
 function isLateEverywhere(view: RunView): boolean {
   const late = lateForStore(view);
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
