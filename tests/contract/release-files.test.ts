@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, test } from 'vitest';
 import { QUIRKS, quirksOf } from '../../packages/aisbf-check/src/contracts/quirks.js';
-import { SWITCHES, shippedQuirks } from '../../packages/fake-aisbf/src/node/quirks.js';
+import { QUIRKS_AND_FAULTS, shippedQuirks } from '../../packages/fake-aisbf/src/node/quirks.js';
 import { releasesFolder } from '../../packages/fake-aisbf/src/release-files.js';
 import {
   type AisbfRelease,
@@ -44,7 +44,7 @@ describe('the files of releases/', () => {
       'lacks-version',
     );
     expect(Object.keys(QUIRKS).filter((id) => !shipped.includes(id))).toEqual([]);
-    expect(Object.keys(SWITCHES).filter((id) => !shipped.includes(id))).toEqual([]);
+    expect(Object.keys(QUIRKS_AND_FAULTS).filter((id) => !shipped.includes(id))).toEqual([]);
   });
 
   it('have the quirks that stored records name', () => {

@@ -7,7 +7,7 @@ import { releasedDashboard } from '../../packages/aisbf-check/src/contracts/dash
 import { releasedEndpoints } from '../../packages/aisbf-check/src/contracts/endpoints.js';
 import { QUIRKS } from '../../packages/aisbf-check/src/contracts/quirks.js';
 import { behaviours } from '../../packages/fake-aisbf/src/conformance/registry.js';
-import { SWITCHES } from '../../packages/fake-aisbf/src/node/quirks.js';
+import { QUIRKS_AND_FAULTS } from '../../packages/fake-aisbf/src/node/quirks.js';
 import { anchorOf, citable, citedIn } from './support/measured-notes.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -43,7 +43,7 @@ test('every fact of the contract, the fake node and the conformance suite cites 
     ...releasedAccess,
     releasedDashboard,
     ...Object.values(QUIRKS),
-    ...Object.values(SWITCHES),
+    ...Object.values(QUIRKS_AND_FAULTS),
   ]
     .map(({ citation }) => citation)
     .filter((citation) => !/^docs\/(?:faults|variations)\.md/.test(citation))

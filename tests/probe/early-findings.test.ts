@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 
 const tokenRows = (lab: Lab) => lab.mysql.root(`SELECT COUNT(*) AS n FROM ${lab.spec.environments.production.schema}.user_api_tokens`);
@@ -8,7 +8,7 @@ const tokenRows = (lab: Lab) => lab.mysql.root(`SELECT COUNT(*) AS n FROM ${lab.
 test('a dead Redis is reported while the listings that need it still hang, and they are not recorded', async () => {
   await using lab = await startLab({ engine: 'native', faults: ['redis-down'] });
   const before = await tokenRows(lab);
-  const { document, view } = await checkLab(lab, { first: true });
+  const { document, view } = await runChecksOnLab(lab, { first: true });
   expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'cache-unreachable' }] });
   expect(view.record.ended).toMatchObject({ interrupted: 'at the first finding', observer: { ownFailures: 0 } });
   const lost = view.record.observations.flatMap(({ question, outcome }) =>

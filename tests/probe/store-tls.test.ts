@@ -9,7 +9,7 @@ import type { Outcome } from '../../packages/aisbf-check/src/model/observation.j
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { clusterOf, LIMITS, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { holdPort, type PortHold } from '../../packages/fake-aisbf/src/net/port-hold.js';
-import { startWarden, type Warden } from '../../packages/lab/src/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../packages/lab/src/process/warden.js';
 import { type Mariadb, startMariadb } from '../../packages/lab/src/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../packages/lab/src/stores/redis.js';
 import { certificateFor } from '../support/certificates.js';
@@ -17,7 +17,7 @@ import { certificateFor } from '../support/certificates.js';
 const folder = mkdtempSync(join(tmpdir(), 'store-tls-'));
 const file = (name: string): string => join(folder, name);
 
-let warden: Warden;
+let warden: LabWatchdog;
 let mariadb: Mariadb;
 let redis: RedisServer;
 let tlsPort: PortHold;
@@ -34,7 +34,7 @@ beforeAll(async () => {
     writeFileSync(file(`${name}.pem`), pems.cert);
     writeFileSync(file(`${name}.key`), pems.key);
   }
-  warden = await startWarden();
+  warden = await startLabWatchdog();
   tlsPort = await holdPort();
   warden.onRelease(tlsPort.release);
   const ssl = [`--ssl-cert=${file('server.pem')}`, `--ssl-key=${file('server.key')}`, `--ssl-ca=${file('client.pem')}`];

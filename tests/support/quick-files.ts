@@ -9,5 +9,5 @@ export const QUICK_FILES: readonly string[] = [
   'tests/lab/smoke.test.ts',
 ];
 
-/** Returns true in `npm test` without `--all` or a path. The corpus and the contract suite then run a fixed part of their cases. */
+/** Returns true in `npm test` without `--all` or a path. The corpus, the diagnosis scenarios and the contract suite then run a fixed part of their cases. */
 export const isQuickRun = (): boolean => process.env['AISBF_CHECK_QUICK'] === '1';

@@ -2,19 +2,19 @@ import type { Check } from '../../packages/aisbf-check/src/checks/core/check.js'
 import { CheckDriver } from '../../packages/aisbf-check/src/checks/core/check-driver.js';
 import { judgeCase } from '../../packages/aisbf-check/src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
-import { notSent } from '../../packages/aisbf-check/src/checks/core/not-sent.js';
+import { notSentPlaceholder } from '../../packages/aisbf-check/src/checks/core/not-sent.js';
 import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
 import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-id.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
+import type { RunSnapshot } from '../../packages/aisbf-check/src/probe/interim.js';
 import { safeToPauseAfterMs, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
 import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** The state of a run at a quiet moment: no request was in flight, or only slow ones. It is valid until the next moment is generated. */
-export interface Moment extends Interim {
+export interface Moment extends RunSnapshot {
   readonly atMs: number;
 }
 
@@ -96,7 +96,7 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
     const quiet = [...quietAfter(record.observations, index + 1, health)];
     if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
-      for (const request of open) lacking.set(request.key, notSent(request));
+      for (const request of open) lacking.set(request.key, notSentPlaceholder(request));
     // Only retries of failed tests follow, and the run makes no interim diagnosis during them.
     if (verdicts.size === record.planned?.cells.length) return;
     for (const moment of quiet) yield { ...moment, record: cutAt(record, index + 1, moment.atMs), verdicts };

@@ -5,7 +5,7 @@ import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startOtherClients } from '../../packages/lab/src/other-clients.js';
 import type { FaultCase } from '../../packages/lab/src/score/case.js';
-import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import { faultCases } from '../../packages/lab/src/score/plan.js';
 import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 import { storeFault } from '../../packages/lab/src/score/stored-faults.js';
@@ -35,15 +35,17 @@ const BACKGROUND_REQUESTS_PER_SECOND = 5;
 async function recordGreen(lab: Lab, pathIn: (folder: string) => string, nth: number): Promise<void> {
   const isBusy = nth % (2 * PAIR_EVERY) === 0;
   await using _clients = isBusy ? startOtherClients(lab, BACKGROUND_REQUESTS_PER_SECOND) : undefined;
-  if (nth % PAIR_EVERY === 0) await checkLab(lab, { record: pathIn(isBusy ? UNCHANGED.busy : UNCHANGED.idle), observeMs: 0 });
-  await checkLab(lab, { record: pathIn(GREEN), observeMs: 0 });
+  if (nth % PAIR_EVERY === 0) await runChecksOnLab(lab, { record: pathIn(isBusy ? UNCHANGED.busy : UNCHANGED.idle), observeMs: 0 });
+  await runChecksOnLab(lab, { record: pathIn(GREEN), observeMs: 0 });
 }
 
 async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }: BedOptions): Promise<void> {
   const targeted = findFault(fault.id, lab.spec).fault.on(lab, fault.place);
   const nth = [...new Set(Object.values(READABLE).flat())].indexOf(fault.id);
   if (changes && nth >= 0) await recordGreen(lab, (below) => join(folder, below, fileOf(fault)), nth);
-  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await storeFault(folder, fault, targeted.expected)), first }));
+  await withFaults([targeted], async () =>
+    runChecksOnLab(lab, { ...notingSaid(await storeFault(folder, fault, targeted.expected)), first }),
+  );
 }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;

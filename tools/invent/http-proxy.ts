@@ -1,6 +1,6 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { makeForward } from '../../packages/lab/src/net/http-proxy.js';
+import { createHttpForwarder } from '../../packages/lab/src/net/http-proxy.js';
 import { type ListeningServer, listenOnLoopback } from '../../packages/lab/src/net/http-server.js';
 import { type Failure, isOfProvider, type Which } from './failure.js';
 import type { Gate } from './gate.js';
@@ -22,7 +22,7 @@ function fail({ site, effect, status }: Failure, request: IncomingMessage, respo
 
 /** Starts a fault-injecting HTTP proxy on loopback. The gate decides whether each request is forwarded, delayed or failed. */
 export function startHttpProxy(to: Endpoint, gate: Gate): Promise<ListeningServer> {
-  const forward = makeForward((response) => response.socket?.resetAndDestroy());
+  const forward = createHttpForwarder((response) => response.socket?.resetAndDestroy());
   const known = new WeakSet<object>();
   let inFlight = 0;
   return listenOnLoopback((request, response) => {

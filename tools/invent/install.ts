@@ -2,7 +2,7 @@ import { mapValues } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import type { StartedWire } from '../../packages/lab/src/net/wire.js';
+import type { StartedTcpFaultProxy } from '../../packages/lab/src/net/wire.js';
 import { providerOf } from '../../packages/lab/src/spec/spec.js';
 import { type Failure, protocolOf } from './failure.js';
 import type { Gate } from './gate.js';
@@ -23,7 +23,7 @@ const CLUSTER_EDIT_ID = 'invented';
 function serverAndWiresOf(
   lab: Lab,
   { site, node, provider }: Failure,
-): { readonly server: Endpoint; readonly wires: readonly StartedWire[] } {
+): { readonly server: Endpoint; readonly wires: readonly StartedTcpFaultProxy[] } {
   const { own, wires } = lab.node(node);
   if (site === 'node') return { server: own, wires: [wires.client, wires.balancer] };
   if (site === 'balancer-node') return { server: own, wires: [wires.balancer] };

@@ -2,7 +2,7 @@ import { retry } from 'es-toolkit';
 import { sendUniqueChat } from '../../packages/lab/src/faults/observe/chat.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import type { LabOptions } from '../../packages/lab/src/lab-options.js';
-import { proveReady } from '../../packages/lab/src/ready.js';
+import { assertNodeReady } from '../../packages/lab/src/ready.js';
 import { providerOf } from '../../packages/lab/src/spec/spec.js';
 
 /** A local test cluster (a lab) with every usual component but fewer users and routes, so that a run takes less CPU time. */
@@ -14,7 +14,7 @@ export const SMALL_LAB: LabOptions = {
 
 /** Waits until all nodes work. They reconnect to Redis within 1 s after a proxy is inserted or removed. */
 export const untilReady = (lab: Lab): Promise<unknown> =>
-  retry(() => Promise.all(lab.nodes.map((node) => proveReady(lab, node))), { retries: 40, delay: 300 });
+  retry(() => Promise.all(lab.nodes.map((node) => assertNodeReady(lab, node))), { retries: 40, delay: 300 });
 
 /** Returns SQL that deletes all rows that are added from now on. A run cannot clean up after itself while MySQL fails. */
 export async function cleanUpScript({ mysql, spec }: Lab): Promise<string> {

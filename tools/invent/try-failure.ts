@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import type { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 import { type Failure, isOfProvider } from './failure.js';
 import { Gate } from './gate.js';
@@ -17,7 +17,7 @@ async function diagnoseWith(lab: Lab, failure: Failure, record: string): Promise
   await rm(record, { force: true });
   gate.arm();
   const since = performance.now();
-  const { document, view } = await checkLab({ ...lab, env: installed.env }, { record });
+  const { document, view } = await runChecksOnLab({ ...lab, env: installed.env }, { record });
   const busyRuns = Number(view.cells.some(({ verdict }) => verdict.data['because'] === 'busy'));
   return { proof, ...gate.counts, busyRuns, seconds: Math.round((performance.now() - since) / 1000), document };
 }

@@ -2,7 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import { ReusableLab } from '../../packages/lab/src/score/reusable-lab.js';
 import { snapshotOf } from '../corpus/snapshot.js';
 import { cleanUpScript, SMALL_LAB, untilReady } from '../invent/small-lab.js';
@@ -31,7 +31,10 @@ async function diagnoseWith(lab: Lab, lookalike: Lookalike, record: string): Pro
   if (!inForce) throw new Error(`Failed to prove ${lookalike.name}: ${seen}. Please correct the fault.`);
   say(`proof: ${seen}`);
   await rm(record, { force: true });
-  const { document } = await checkLab({ ...lab, env: injector.env }, { record, observeMs: lookalike.observeMs ?? DEFAULT_OBSERVE_MS });
+  const { document } = await runChecksOnLab(
+    { ...lab, env: injector.env },
+    { record, observeMs: lookalike.observeMs ?? DEFAULT_OBSERVE_MS },
+  );
   say(`exit code ${document.exitCode}`);
   // The last line of a snapshot lists the explained test cases, which the document does not hold.
   for (const finding of document.findings) say(snapshotOf(finding, []).slice(0, -1).join('\n'));

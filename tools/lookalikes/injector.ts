@@ -6,7 +6,7 @@ import type { NodeSetup } from '../../packages/lab/src/files/node-files.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import type { LabNode } from '../../packages/lab/src/lab-parts.js';
 import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
-import { type StartedWire, startWire } from '../../packages/lab/src/net/wire.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../packages/lab/src/net/wire.js';
 import { providerOf } from '../../packages/lab/src/spec/spec.js';
 import { forgetFailures } from '../invent/small-lab.js';
 import { type ProxyRule, startRuleProxy } from './rule-proxy.js';
@@ -62,7 +62,7 @@ export class Injector implements AsyncDisposable {
   }
 
   /** Leads the wires of a server to a proxy in front of it, and closes that proxy at the end. */
-  insertProxy(wires: readonly StartedWire[], server: Endpoint, port: number, close: () => Promise<void>): void {
+  insertProxy(wires: readonly StartedTcpFaultProxy[], server: Endpoint, port: number, close: () => Promise<void>): void {
     for (const wire of wires) wire.retarget({ host: LOOPBACK, port });
     this.onRevert(() => {
       for (const wire of wires) wire.retarget(server);
@@ -91,9 +91,9 @@ export class Injector implements AsyncDisposable {
   }
 
   /** Gives aisbf-check a link of its own to a store, so that a fault of that link does not affect the nodes. */
-  async linkToStore(store: 'mysql' | 'redis'): Promise<StartedWire> {
+  async linkToStore(store: 'mysql' | 'redis'): Promise<StartedTcpFaultProxy> {
     const { endpoint } = this.#lab[store];
-    const wire = await startWire({ name: `aisbf-check->${store}`, to: endpoint });
+    const wire = await startTcpFaultProxy({ name: `aisbf-check->${store}`, to: endpoint });
     this.onRevert(() => wire.close());
     this.editVariables((value) => value.replace(`:${endpoint.port}/`, `:${wire.port}/`));
     return wire;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { runChecksOnLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { judgeText } from '../corpus/judge-text.js';
 import { recordsIn } from '../corpus/new-records.js';
@@ -16,7 +16,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
   try {
     await using lab = await startLab({ engine: 'native' });
     // The fixed seed keeps the prompts, and so the keys of the probes, the same from one recording to the next.
-    const { document } = await checkLab(lab, { record: join(folder, `${NAME}.ndjson`), seed: 'stored' });
+    const { document } = await runChecksOnLab(lab, { record: join(folder, `${NAME}.ndjson`), seed: 'stored' });
     if (document.findings.length > 0) {
       const titles = document.findings.map(({ title }) => title).join('; ');
       process.stderr.write(`Failed to record ${NAME}: the run found "${titles}". Please run it again on an idle machine.\n`);

@@ -5,7 +5,7 @@ import { FaultInjector } from './api/fault-injector.js';
 import { resetLab } from './api/reset-lab.js';
 import { chooseById } from './choose-by-id.js';
 import type { DockerHandles } from './docker/handles.js';
-import { createEdits } from './edits.js';
+import { createEditableValue } from './edits.js';
 import type { LabPlan, RunningLab } from './engine.js';
 import { clusterDocument, clusterEnv, clusterText, type LabAddresses } from './files/cluster-document.js';
 import type { Expected, TargetedFault } from './lab.js';
@@ -13,7 +13,7 @@ import type { LabInternals } from './lab-internals.js';
 import type { EngineName } from './lab-options.js';
 import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
 import { omitUndefined } from './omit-undefined.js';
-import type { Warden } from './process/warden.js';
+import type { LabWatchdog } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
@@ -23,7 +23,7 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly engine: EngineName;
   readonly plan: LabPlan;
   /** The watchdog, which kills the lab's child processes when it is released. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   readonly mysql: Mariadb;
   /** The SQL that creates the database tables. */
   readonly tables: string;
@@ -55,7 +55,7 @@ export function assembleLab(parts: LabParts): RunningLab {
   const { plan, warden, nodes, staging } = parts;
   const addresses = addressesOf(parts);
   // The cluster file tells the checker how to reach the lab. Faults can edit it and undo their edits.
-  const cluster = createEdits(clusterDocument(plan.spec, addresses));
+  const cluster = createEditableValue(clusterDocument(plan.spec, addresses));
   const everyNode = [...nodes, staging];
   const extraDatabases: SecondMysql[] = [];
   const startFaults: TargetedFault[] = [];

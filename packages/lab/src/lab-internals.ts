@@ -1,10 +1,10 @@
 import type { DockerHandles } from './docker/handles.js';
-import type { Edits } from './edits.js';
+import type { EditableValue } from './edits.js';
 import type { ClusterDocument } from './files/cluster-document.js';
 import type { LabSecrets } from './files/secrets.js';
 import type { Expected, TargetedFault } from './lab.js';
 import type { LabNode, SecondMysql } from './lab-parts.js';
-import type { Warden } from './process/warden.js';
+import type { LabWatchdog } from './process/warden.js';
 import type { ProviderSettings } from './upstreams/provider-settings.js';
 
 /**
@@ -15,7 +15,7 @@ export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
   /** The watchdog. When the lab stops, it kills the processes that faults have started. Its `dir` is the lab's temporary folder. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   /** The SQL that creates the tables which this lab's nodes need. */
   readonly tables: string;
   /** Starts an additional, empty database server that the node can reach, besides the one that all nodes share. */
@@ -23,7 +23,7 @@ export interface LabInternals {
   /** The lab's containers and networks. It is undefined if the lab runs as local processes instead of in Docker. */
   readonly docker?: DockerHandles;
   /** The content of the cluster file, which describes the lab to aisbf-check. Faults change addresses and credentials in it with revertible edits. */
-  readonly cluster: Edits<ClusterDocument>;
+  readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;
   /** The faults that the lab was started with, in the given order. */

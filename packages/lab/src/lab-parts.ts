@@ -1,10 +1,10 @@
-import type { Edits } from './edits.js';
+import type { EditableValue } from './edits.js';
 import type { NodeSetup } from './files/node-files.js';
 import type { BalancerUpstream } from './net/balancer.js';
-import type { Egress } from './net/egress.js';
+import type { OutboundProxy } from './net/egress.js';
 import type { Endpoint } from './net/endpoint.js';
-import type { Hop } from './net/hop.js';
-import type { StartedWire } from './net/wire.js';
+import type { BalancerMiddleware } from './net/hop.js';
+import type { StartedTcpFaultProxy } from './net/wire.js';
 import type { SpecNode } from './spec/spec.js';
 import type { Mariadb } from './stores/mariadb.js';
 
@@ -20,15 +20,15 @@ export interface LabNode {
   readonly url: string;
   /** A TCP proxy for each of the node's links. Faults use them to delay or break one link. */
   readonly wires: {
-    readonly client: StartedWire;
-    readonly balancer: StartedWire;
-    readonly mysql: StartedWire;
-    readonly redis: StartedWire;
+    readonly client: StartedTcpFaultProxy;
+    readonly balancer: StartedTcpFaultProxy;
+    readonly mysql: StartedTcpFaultProxy;
+    readonly redis: StartedTcpFaultProxy;
   };
   /** The HTTP forward proxy through which the node reaches the providers. */
-  readonly egress: Egress;
+  readonly egress: OutboundProxy;
   /** The node's configuration. An edit takes effect at the next start. */
-  readonly setup: Edits<NodeSetup>;
+  readonly setup: EditableValue<NodeSetup>;
   /** Writes the node's files, starts its process and waits until `GET /` succeeds. */
   start(): Promise<void>;
   stop(): Promise<void>;
@@ -62,13 +62,13 @@ export interface LabBalancer {
   /** The base URL, without a trailing slash. */
   readonly url: string;
   /** The nodes that receive traffic. An edit takes effect at once. */
-  readonly upstreams: Edits<readonly BalancerUpstream[]>;
+  readonly upstreams: EditableValue<readonly BalancerUpstream[]>;
   /** Removes this header from every request. With `on` set to false, the header is forwarded again. */
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
   /** Installs a middleware that sees every request first, or removes it with `undefined`. Only the native engine supports it. */
-  interpose(hop: Hop | undefined): void;
+  interpose(hop: BalancerMiddleware | undefined): void;
   /**
    * Starts health checks of this path, or stops them with `undefined`. The checks carry no token, and a failing node gets no traffic.
    * Only the native engine (local processes) supports health checks.
@@ -80,6 +80,6 @@ export interface LabBalancer {
 export interface SecondMysql {
   readonly server: Mariadb;
   /** The node's TCP proxy to this server. It listens on the same host as the node's proxy to the shared database. */
-  readonly wire: StartedWire;
+  readonly wire: StartedTcpFaultProxy;
   close(): Promise<void>;
 }

@@ -3,7 +3,7 @@ import type { DeprecatedNames } from './api/deprecated-names.js';
 import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
 import type { Fault } from './faults/define-fault.js';
 import type { FaultId } from './faults/fault-list.js';
-import type { Drawn } from './faults/ranges.js';
+import type { DrawnParameters } from './faults/ranges.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
 import type { LabBalancer, LabNode } from './lab-parts.js';
@@ -133,7 +133,7 @@ export interface TargetedFault {
   /** The target's original id, even in a lab with random names. It is null for a fault that takes no target. */
   readonly place: string | null;
   /** The values chosen for the fault's numeric parameters, such as the length of a delay. */
-  readonly drawn: Drawn;
+  readonly drawn: DrawnParameters;
   readonly expected: Expected;
   /** Runs the part of the injection that must happen before the affected nodes start. */
   prepare(): Promise<void>;

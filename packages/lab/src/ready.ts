@@ -63,7 +63,7 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
  * Verifies that a node is ready: it serves `GET /`, accepts a global token, recognises a user's token and is connected to Redis.
  * @throws if it is not ready, because test results would then be meaningless
  */
-export async function proveReady(lab: Lab, node: LabNode): Promise<void> {
+export async function assertNodeReady(lab: Lab, node: LabNode): Promise<void> {
   const why = (await findTokenProblem(node, lab)) ?? (await findRedisProblem(node, lab));
   if (why !== undefined) throw new Error(`Failed to prove ${node.spec.id} ready: ${why}. Please read its log:\n${node.log()}`);
 }
@@ -76,11 +76,11 @@ const MAX_STARTS = 3;
  * try again, so such a node is restarted.
  * @throws if it is still not ready
  */
-export async function proveStarted(lab: Lab, node: LabNode): Promise<void> {
+export async function ensureStartedNodeReady(lab: Lab, node: LabNode): Promise<void> {
   for (let starts = 1; starts < MAX_STARTS; starts += 1) {
     const redisProblem = await findRedisProblem(node, lab);
     if (redisProblem === undefined) break;
     await node.restart();
   }
-  await proveReady(lab, node);
+  await assertNodeReady(lab, node);
 }

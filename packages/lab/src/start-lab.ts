@@ -11,18 +11,18 @@ import { chooseEngine } from './engines.js';
 import { LabNotStarted, LabUsageError } from './errors.js';
 import type { Fault } from './faults/define-fault.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from './faults/find-fault.js';
-import { proveInForce } from './faults/with-faults.js';
+import { assertFaultIsActive } from './faults/with-faults.js';
 import { makeSecrets } from './files/secrets.js';
 import type { Lab, TargetedFault } from './lab.js';
 import type { ContainerChoices, EngineName, LabOptions, NodeKindName } from './lab-options.js';
 import type { LabNode } from './lab-parts.js';
-import { fakeKind } from './nodes/fake-kind.js';
+import { fakeNodeKind } from './nodes/fake-kind.js';
 import type { NodeKind } from './nodes/node-kind.js';
-import { realKind } from './nodes/real-kind.js';
+import { realNodeKind } from './nodes/real-kind.js';
 import { omitUndefined } from './omit-undefined.js';
-import { proveStarted } from './ready.js';
+import { ensureStartedNodeReady } from './ready.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
-import { narrow } from './spec/narrow.js';
+import { narrowLabSpec } from './spec/narrow.js';
 import { randomizeNames } from './spec/randomize-names.js';
 import type { LabSpec } from './spec/spec.js';
 import { upstreamNames } from './upstreams/upstream-hosts.js';
@@ -32,7 +32,7 @@ import type { PlannedVariation } from './variations/plan-variation.js';
 const RELEASED_NODE_MAX_LATENCY_MS = 5000;
 
 /** Returns the description of the cluster that these options would start. */
-export function specFor(
+export function labSpecForOptions(
   options: Pick<LabOptions, 'shape' | 'nodes' | 'nodeKind' | 'contract' | 'release' | 'identities' | 'routes' | 'disguise'>,
 ): LabSpec {
   const nodes = options.nodes ?? 3;
@@ -46,7 +46,7 @@ export function specFor(
   const specOptions = { nodes, contract, ...omitUndefined({ release }) };
   const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
-  const spec = narrow(fullSpec, omitUndefined({ identities, routes }));
+  const spec = narrowLabSpec(fullSpec, omitUndefined({ identities, routes }));
   const { disguise: randomNames } = options;
   return randomNames === undefined ? spec : randomizeNames(spec, randomNames.seed);
 }
@@ -65,7 +65,7 @@ function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptR
 
 async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
   const kindOptions = { repair: options.repair ?? false };
-  const kind = options.nodeKind === 'real' ? realKind(kindOptions) : fakeKind(kindOptions);
+  const kind = options.nodeKind === 'real' ? realNodeKind(kindOptions) : fakeNodeKind(kindOptions);
   for (const fault of faults) assertFaultSupportsNodeKind(fault, kind.name);
   const available = await kind.available(spec);
   if (available !== true) throw new LabNotStarted(`Failed to start the lab: ${available}.`);
@@ -117,9 +117,9 @@ async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { s
   await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
   const brokenNodeIds = new Set(faults.flatMap((fault) => fault.touches));
   const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !brokenNodeIds.has(spec.id));
-  await Promise.all(healthyNodes.map((node) => proveStarted(lab, node)));
+  await Promise.all(healthyNodes.map((node) => ensureStartedNodeReady(lab, node)));
   for (const fault of faults) await fault.finish();
-  for (const fault of faults) await proveInForce(fault);
+  for (const fault of faults) await assertFaultIsActive(fault);
 }
 
 /** A variation is verified on a healthy cluster, so the faults are injected after it. */
@@ -128,7 +128,7 @@ async function startNodesWithVariation(lab: RunningLab, faults: readonly Targete
   await variation.apply(lab);
   lab.internals.providerSettings.save();
   for (const fault of faults) await fault.inject();
-  for (const fault of faults) await proveInForce(fault);
+  for (const fault of faults) await assertFaultIsActive(fault);
 }
 
 /**
@@ -150,7 +150,7 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
 }
 
 async function start(options: LabOptions, variation?: PlannedVariation): Promise<Lab> {
-  const spec = specFor(options);
+  const spec = labSpecForOptions(options);
   const script = scriptFor(options, spec);
   const requestedFaults = (options.faults ?? []).map((request) => findFault(request, spec));
   const faultDefinitions = requestedFaults.map(({ fault }) => fault);

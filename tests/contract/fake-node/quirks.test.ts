@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { activeQuirks, type SwitchId } from '../../../packages/fake-aisbf/src/node/quirks.js';
+import { activeQuirks, type QuirkOrFaultId } from '../../../packages/fake-aisbf/src/node/quirks.js';
 import { asAlice, asRoot, detail, internalError, read, sendChatTo } from './support/chat.js';
 import { type NodeOptions, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
 
@@ -20,12 +20,12 @@ async function withNode(options: NodeOptions, work: (node: RunningNode) => Promi
   }
 }
 
-const without = (id: SwitchId): NodeOptions => ({ args: ['--without-quirk', id] });
+const without = (id: QuirkOrFaultId): NodeOptions => ({ args: ['--without-quirk', id] });
 const newer: NodeOptions = { args: ['--release', '0.99.92', '--without-quirk', 'mysql-unusable'] };
 const text = (response: { readonly json?: unknown; readonly body?: string }): string => response.body ?? JSON.stringify(response.json);
 
 test('the release, the contract and the command line select the active quirks', () => {
-  const on = (contract: string, release: string, quirk: readonly SwitchId[] = [], noQuirk: readonly SwitchId[] = []) => [
+  const on = (contract: string, release: string, quirk: readonly QuirkOrFaultId[] = [], noQuirk: readonly QuirkOrFaultId[] = []) => [
     ...activeQuirks({ contract, release, quirk, noQuirk }),
   ];
   expect(on('playbook', '0.99.87')).toEqual([]);

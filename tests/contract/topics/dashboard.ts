@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import {
+  classifyFailedLogin,
+  classifySaveResponse,
   hasReloadedConfig,
-  lockMeaning,
   loginRedirectUrl,
   methodOrder,
   releasedDashboard,
-  saveMeaning,
 } from '../../../packages/aisbf-check/src/contracts/dashboard.js';
 import { logInToDashboard } from '../../../packages/lab/src/dashboard.js';
 import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
@@ -35,7 +35,7 @@ export function dashboardContract(subject: () => Subject): void {
           ...(method === undefined ? {} : { method }),
         });
         expect(response).toMatchObject({ status: 401, json: { success: false, error: 'Not authenticated' } });
-        expect(saveMeaning(response)).toBe('refused');
+        expect(classifySaveResponse(response)).toBe('refused');
       }
     });
 
@@ -48,11 +48,11 @@ export function dashboardContract(subject: () => Subject): void {
       await reload();
 
       const save = await requestJson(first, ROTATION, { json: saved('contract-2'), cookie: here });
-      expect([save.status, save.json, saveMeaning(save)]).toEqual([200, { success: true }, 'done']);
+      expect([save.status, save.json, classifySaveResponse(save)]).toEqual([200, { success: true }, 'done']);
       expect(await listed()).toBe(true);
 
       const remove = await requestJson(first, `${ROTATION}/contract-2`, { method: 'DELETE', cookie: here });
-      expect([remove.status, remove.json, saveMeaning(remove)]).toEqual([200, { success: true }, 'done']);
+      expect([remove.status, remove.json, classifySaveResponse(remove)]).toEqual([200, { success: true }, 'done']);
       expect(await listed()).toBe(true);
 
       const again = await reload();
@@ -84,7 +84,7 @@ export function dashboardContract(subject: () => Subject): void {
       const failed = async (node: LabNode, forwarded: string) => {
         const form = { username: name, password: 'made-up' };
         const response = await send(`${node.url}/dashboard/login`, { timeoutMs: 60_000, form, headers: { 'x-forwarded-for': forwarded } });
-        return lockMeaning(response, String(response.headers['location'])).meaning;
+        return classifyFailedLogin(response, String(response.headers['location'])).meaning;
       };
       for (let nth = 1; nth <= 10; nth += 1) expect(await failed(first, `192.0.2.1, 10.0.0.${nth}`)).toBe('refused');
       expect(await failed(first, '192.0.2.1')).toBe('locked');

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
-import { startWire } from '../../../packages/lab/src/net/wire.js';
+import { startTcpFaultProxy } from '../../../packages/lab/src/net/wire.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseLab } from './diagnose-lab.js';
 
@@ -29,7 +29,7 @@ it.each([
 ])('detects one node declared by address, by name and through a proxy with %s (%s), and excludes the other node', async (...given) => {
   const [, , identity, allow] = given;
   const [one = '', two = ''] = lab.nodes.map(({ url }) => url);
-  const proxy = await startWire({ name: 'forward', to: { host: '127.0.0.1', port: portOf(one) } });
+  const proxy = await startTcpFaultProxy({ name: 'forward', to: { host: '127.0.0.1', port: portOf(one) } });
   try {
     const urls = [one, `http://localhost:${portOf(one)}`, `http://127.0.0.1:${proxy.port}`, two];
     const document = await diagnoseLab({ clusterFile: fileOf(urls, identity, allow), env: lab.env });

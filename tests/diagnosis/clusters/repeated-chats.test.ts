@@ -1,14 +1,14 @@
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { bufferRequest, type Hop } from '../../../packages/lab/src/net/hop.js';
+import { type BalancerMiddleware, bufferRequest } from '../../../packages/lab/src/net/hop.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { diagnoseBriefly } from './diagnose-lab.js';
 
 const HELD_BACK_MS = 900;
 
 /** Repeats the chats of users' own providers as soon as the response is in the response cache, and only then responds. */
-const repeatsCached: Hop = (request, response, sendOn) => {
+const repeatsCached: BalancerMiddleware = (request, response, sendOn) => {
   // Other requests pass through, because a delayed stream would be a separate fault.
   if (request.method !== 'POST' || request.url?.startsWith('/api/u/') !== true) return false;
   const respond = async (): Promise<void> => {

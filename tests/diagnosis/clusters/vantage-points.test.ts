@@ -8,18 +8,21 @@ import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
-import { type StartedWire, startWire } from '../../../packages/lab/src/net/wire.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/net/wire.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
 let lab: Lab;
 /** The link from the second vantage point to aisbf-2. */
-let link: StartedWire;
+let link: StartedTcpFaultProxy;
 let folder: string;
 beforeAll(async () => {
   lab = await startLab({ nodes: 3, engine: 'native' });
-  link = await startWire({ name: 'office to aisbf-2', to: { host: '127.0.0.1', port: Number(new URL(lab.node('aisbf-2').url).port) } });
+  link = await startTcpFaultProxy({
+    name: 'office to aisbf-2',
+    to: { host: '127.0.0.1', port: Number(new URL(lab.node('aisbf-2').url).port) },
+  });
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
 });
 afterAll(async () => {

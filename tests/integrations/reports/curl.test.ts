@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { curlOf } from '../../../packages/aisbf-check/src/diagnose/describe/curl.js';
+import { curlCommandFor } from '../../../packages/aisbf-check/src/diagnose/describe/curl.js';
 import { shellQuote, shellSecret } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { CANARY, cluster, httpRequest } from '../../../packages/aisbf-check/testing/report/a-view.js';
 
@@ -15,7 +15,7 @@ const wordsOf = (command: string, env: Record<string, string> = {}): string[] =>
 
 describe('curl', () => {
   test('targets the exact node and refers to the token by its variable name', () => {
-    const command = curlOf(httpRequest('n1'), cluster) ?? '';
+    const command = curlCommandFor(httpRequest('n1'), cluster) ?? '';
     expect(command).toBe('curl -sS -i --max-time 20 -H "Authorization: Bearer $OPS_TOKEN" http://n1.test:1701/health');
     expect(command).not.toContain(CANARY);
     expect(wordsOf(command, { OPS_TOKEN: 'a b"c' })).toContain('Authorization: Bearer a b"c');
@@ -23,19 +23,19 @@ describe('curl', () => {
 
   test('preserves quotes, dollar signs and line breaks in a body', () => {
     const body = { model: 'x', messages: [{ role: 'user', content: 'it\'s $HOME `id`\n"two"' }] };
-    const command = curlOf(httpRequest('n1', { method: 'POST', path: '/api/v1/chat/completions', body }), cluster) ?? '';
+    const command = curlCommandFor(httpRequest('n1', { method: 'POST', path: '/api/v1/chat/completions', body }), cluster) ?? '';
     const words = wordsOf(command);
     expect(JSON.parse(words[words.indexOf('--data-raw') + 1] ?? '')).toEqual(body);
     expect(words.at(-1)).toBe('http://n1.test:1701/api/v1/chat/completions');
   });
 
   test('reads the token from a file if the cluster file does', () => {
-    const command = curlOf(httpRequest('n1', { bearer: { kind: 'identity', id: 'app' } }), cluster) ?? '';
+    const command = curlCommandFor(httpRequest('n1', { bearer: { kind: 'identity', id: 'app' } }), cluster) ?? '';
     expect(command).toContain(`"Authorization: Bearer $(cat '/run/secrets/app token')"`);
   });
 
   test('keeps the Host header, the server name and a custom CA', () => {
-    const words = wordsOf(curlOf(httpRequest('n2', { bearer: { kind: 'none' } }), cluster) ?? '');
+    const words = wordsOf(curlCommandFor(httpRequest('n2', { bearer: { kind: 'none' } }), cluster) ?? '');
     expect(words).toEqual([
       ...['-sS', '-i', '--max-time', '20', '--cacert', "/etc/it's/ca.pem", '--connect-to', 'n2.test:1701:10.0.0.2:1701'],
       ...['-H', 'Host: ai.test', 'https://n2.test:1701/health'],
@@ -43,8 +43,8 @@ describe('curl', () => {
   });
 
   test('uses the balancer if the probe did, and is undefined for an unknown node', () => {
-    expect(curlOf(httpRequest('n1', { to: { kind: 'balancer' } }), cluster)).toMatch(/ http:\/\/balancer\.test\/health$/);
-    expect(curlOf(httpRequest('n9'), cluster)).toBeUndefined();
+    expect(curlCommandFor(httpRequest('n1', { to: { kind: 'balancer' } }), cluster)).toMatch(/ http:\/\/balancer\.test\/health$/);
+    expect(curlCommandFor(httpRequest('n9'), cluster)).toBeUndefined();
   });
 });
 

@@ -5,7 +5,7 @@ import { source } from 'axe-core';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { episodesOf } from '../../../packages/nightly/src/history/episodes.js';
+import { trackFindingEpisodes } from '../../../packages/nightly/src/history/episodes.js';
 import { historySection } from '../../../packages/nightly/src/history/history-section.js';
 import { aWorkspace } from '../../cli/command-line.js';
 
@@ -65,7 +65,7 @@ test.skipIf(browser === undefined)(
     await using workspace = await aWorkspace();
     await workspace.run('judge', record, '--report', 'html=page.html');
     const runs = [night('01', false), night('02', true), night('03', false)];
-    expect(episodesOf(runs)).toHaveLength(1);
+    expect(trackFindingEpisodes(runs)).toHaveLength(1);
     const flaky = { testCase: 'route-matrix/n1/-/-/-/-', runs: 9, failures: 4, changes: 5, lastPassed: null, lastFailed: null };
     const section = await historySection(runs, [flaky], 30);
     const page = (await readFile(join(workspace.folder, 'page.html'), 'utf8')).replace(

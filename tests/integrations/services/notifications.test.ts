@@ -6,8 +6,8 @@ import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { dueAlerts } from '../../../packages/nightly/src/alerts/due-alerts.js';
-import { type DueFor, type NotifyTarget, sendThroughAll } from '../../../packages/nightly/src/alerts/send-through-all.js';
-import type { Episode } from '../../../packages/nightly/src/history/episodes.js';
+import { type DueFor, type NotifyTarget, sendAlertsToAllChannels } from '../../../packages/nightly/src/alerts/send-through-all.js';
+import type { FindingEpisode } from '../../../packages/nightly/src/history/episodes.js';
 import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 import { startForwardProxy } from '../../support/forward-proxy.js';
@@ -15,13 +15,13 @@ import { startReceivers } from '../nightly/receivers.js';
 import { startGitHub, startPagerDuty, startService } from './services.js';
 
 const AT = '2026-12-01T02:00:00.000Z';
-const finding: Episode = {
+const finding: FindingEpisode = {
   ...{ fingerprint: 'node-down: node n3', title: 'n3 is down', severity: 'error' },
   ...{ from: AT, seen: AT, until: null, runs: 1, before: 0, isWaived: false },
 };
 const another = { ...finding, fingerprint: 'node-down: node n4', title: 'n4 is down' };
 const large = { ...finding, fingerprint: `node-down: ${'node aisbf-production-eu-west-1a,'.repeat(14)}`, title: '節'.repeat(200_000) };
-const resolved = (episode: Episode): Episode => ({ ...episode, until: AT });
+const resolved = (episode: FindingEpisode): FindingEpisode => ({ ...episode, until: AT });
 
 const secret = (value: string) => new Secret('SECRET', value);
 const pagerdutyAt = (url: string) => ({ pagerduty: { url, routingKey: secret('routing-key') } });
@@ -38,7 +38,7 @@ afterEach(() => store[Symbol.dispose]());
 /** Sends the notifications of one run and returns its stderr. */
 async function sendNotifications(
   channels: Partial<NotifyTarget['notify']>,
-  episodes: readonly Episode[],
+  episodes: readonly FindingEpisode[],
   env = {},
   limit = startTimeLimit(),
 ): Promise<string> {
@@ -46,7 +46,7 @@ async function sendNotifications(
   const lines: string[] = [];
   const io = { env, now: () => new Date(AT), stderr: { write: (line: string) => lines.push(line) > 0 } };
   const dueFor: DueFor = (sent) => dueAlerts('shop', episodes, sent, { ...notify, now: io.now(), findings: new Map() });
-  await sendThroughAll({ name: 'shop', notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io, limit);
+  await sendAlertsToAllChannels({ name: 'shop', notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io, limit);
   return lines.join('');
 }
 

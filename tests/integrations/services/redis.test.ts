@@ -4,7 +4,7 @@ import { holdPort } from 'fake-aisbf/net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
-import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { startRedis } from '../../../packages/lab/src/stores/redis.js';
 import { startService } from './services.js';
 
@@ -21,10 +21,10 @@ const BODIES: Readonly<Record<string, unknown>> = {
   '/api/autoselect': {},
 };
 
-let warden: Warden;
+let warden: LabWatchdog;
 let host: string;
 beforeAll(async () => {
-  warden = await startWarden();
+  warden = await startLabWatchdog();
   const bus = await holdPort();
   warden.onRelease(bus.release);
   // The server owns no hash slot, so it rejects every key.

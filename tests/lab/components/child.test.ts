@@ -1,20 +1,20 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Child, type ChildOptions, startChild } from '../../../packages/lab/src/process/child.js';
+import { type ChildOptions, type LabChildProcess, startChild } from '../../../packages/lab/src/process/child.js';
 import { labScript } from '../../../packages/lab/src/process/package-files.js';
-import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { findBinary } from '../../../packages/lab/src/stores/find-binary.js';
 import { processesOf } from './support/own-lab.js';
 
-let warden: Warden;
+let warden: LabWatchdog;
 
 beforeAll(async () => {
-  warden = await startWarden();
+  warden = await startLabWatchdog();
 });
 afterAll(() => warden.release());
 
-function shell(name: string, script: string, more: Partial<ChildOptions> = {}): Promise<Child> {
+function shell(name: string, script: string, more: Partial<ChildOptions> = {}): Promise<LabChildProcess> {
   return startChild({
     name,
     command: 'sh',

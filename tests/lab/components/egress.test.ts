@@ -3,15 +3,15 @@ import { text } from 'node:stream/consumers';
 import { ProxyAgent, request } from 'undici';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { type Egress, startEgress } from '../../../packages/lab/src/net/egress.js';
+import { type OutboundProxy, startOutboundProxy } from '../../../packages/lab/src/net/egress.js';
 import { startRequestEchoServer } from './support/http-server.js';
 
 const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
 
-let egress: Egress;
+let egress: OutboundProxy;
 
 beforeEach(async () => {
-  egress = await startEgress({
+  egress = await startOutboundProxy({
     node: 'n1',
     hosts: { 'one.internal': await startRequestEchoServer('one'), 'two.internal': await startRequestEchoServer('two') },
   });

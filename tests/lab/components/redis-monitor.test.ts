@@ -4,8 +4,8 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { parseMonitorLine } from '../../../packages/lab/src/faults/observe/monitor-line.js';
-import { responsesWritten, watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
-import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
+import { responseKeysWrittenByHost, watchRedis } from '../../../packages/lab/src/faults/observe/redis-monitor.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 
@@ -24,11 +24,11 @@ describe('a line of MONITOR', () => {
 });
 
 describe('watching a real Redis', () => {
-  let warden: Warden;
+  let warden: LabWatchdog;
   let redis: RedisServer;
 
   beforeAll(async () => {
-    warden = await startWarden();
+    warden = await startLabWatchdog();
     redis = await startRedis(warden, { name: 'redis' });
   });
   afterAll(() => warden.release());
@@ -42,8 +42,8 @@ describe('watching a real Redis', () => {
       await redis.command('GET', 'endpoint:b');
     });
     await redis.command('SET', 'endpoint:after', '1');
-    expect(responsesWritten(seen, '127.0.0.1')).toEqual(['endpoint:"a"\r\n']);
-    expect(responsesWritten(seen, '127.0.0.2')).toEqual([]);
+    expect(responseKeysWrittenByHost(seen, '127.0.0.1')).toEqual(['endpoint:"a"\r\n']);
+    expect(responseKeysWrittenByHost(seen, '127.0.0.2')).toEqual([]);
     expect(seen.map(({ command }) => command)).toContain('GET');
   });
 
@@ -57,7 +57,7 @@ describe('watching a real Redis', () => {
       for (let watch = 0; watch < 50; watch += 1) {
         const key = `endpoint:${watch}`;
         const seen = await watchRedis(redis.endpoint, () => redis.command('SET', key, '1'));
-        expect(responsesWritten(seen, '127.0.0.1')).toEqual([key]);
+        expect(responseKeysWrittenByHost(seen, '127.0.0.1')).toEqual([key]);
       }
     } finally {
       busy.abort();

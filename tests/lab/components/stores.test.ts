@@ -1,14 +1,14 @@
 import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
 import { tcpClient } from './support/tcp-client.js';
 
-let warden: Warden;
+let warden: LabWatchdog;
 
 beforeAll(async () => {
-  warden = await startWarden();
+  warden = await startLabWatchdog();
 });
 afterAll(() => warden.release());
 

@@ -2,14 +2,14 @@ import { request } from 'undici';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
-import { startWarden, type Warden } from '../../../packages/lab/src/process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { startUpstreams, type Upstreams } from '../../../packages/lab/src/upstreams/start-upstreams.js';
 
-let warden: Warden;
+let warden: LabWatchdog;
 let upstreams: Upstreams;
 
 beforeAll(async () => {
-  warden = await startWarden();
+  warden = await startLabWatchdog();
   upstreams = await startUpstreams(warden, ['red', 'blue']);
 });
 afterEach(() => upstreams.revert());

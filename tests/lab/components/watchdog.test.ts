@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startChild } from '../../../packages/lab/src/process/child.js';
-import { identify, isAlive, pidNamespace } from '../../../packages/lab/src/process/process-identity.js';
-import { startWarden, sweep } from '../../../packages/lab/src/process/warden.js';
+import { identifyProcess, isAlive, pidNamespace } from '../../../packages/lab/src/process/process-identity.js';
+import { cleanUpAbandonedLabs, startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { ownLab, processesOf } from './support/own-lab.js';
 
 const onLinux = process.platform === 'linux';
@@ -37,7 +37,7 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
     process.kill(watchdogProcess?.pid ?? Number.NaN, 'SIGKILL');
     owner.kill('SIGKILL');
     await once(owner, 'exit');
-    const warden = await startWarden();
+    const warden = await startLabWatchdog();
     onTestFinished(() => warden.release());
     expect(processesOf(dir)).toEqual([]);
     expect(existsSync(dir)).toBe(false);
@@ -53,7 +53,7 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
   });
 
   test('including grandchildren that left the process group', async () => {
-    const warden = await startWarden();
+    const warden = await startLabWatchdog();
     const child = await startChild({
       name: 'parent',
       command: 'sh',
@@ -70,10 +70,10 @@ describe.runIf(onLinux)('no lab process outlives its owner', () => {
 });
 
 test('release kills adopted processes and can be called twice', async () => {
-  const warden = await startWarden();
+  const warden = await startLabWatchdog();
   expect(warden.dir.length).toBeLessThan(60);
   const pid = sleeper();
-  const identity = identify(pid);
+  const identity = identifyProcess(pid);
   warden.adopt(pid);
   let releaseCount = 0;
   warden.onRelease(() => {
@@ -95,9 +95,9 @@ test('a process with a reused pid is not killed', async () => {
   const unrelatedPid = sleeper();
   writeFileSync(join(draft, 'adopted'), `${unrelatedPid} 1\n`);
   renameSync(draft, dir);
-  await sweep();
+  await cleanUpAbandonedLabs();
   expect(existsSync(dir)).toBe(false);
-  expect(identify(unrelatedPid)).toBeDefined();
+  expect(identifyProcess(unrelatedPid)).toBeDefined();
 });
 
 test.runIf(onLinux)('a zombie does not count as alive', async () => {
@@ -107,6 +107,6 @@ test.runIf(onLinux)('a zombie does not count as alive', async () => {
   const [line] = await once(createInterface(parent.stdout), 'line');
   await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, 'utf8'), pollOptions).toBe('sleep\n');
   process.kill(Number(line), 'SIGKILL');
-  await expect.poll(() => identify(Number(line)), pollOptions).toBeUndefined();
+  await expect.poll(() => identifyProcess(Number(line)), pollOptions).toBeUndefined();
   expect(existsSync(`/proc/${line}/stat`)).toBe(true);
 });

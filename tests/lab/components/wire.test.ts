@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type StartedWire, startWire } from '../../../packages/lab/src/net/wire.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../../../packages/lab/src/net/wire.js';
 import { echoServer } from './support/echo-server.js';
 import { tcpClient } from './support/tcp-client.js';
 
@@ -9,11 +9,11 @@ type Echo = Awaited<ReturnType<typeof echoServer>>;
 const eventually = (holds: () => void) => vi.waitFor(holds, 30_000);
 
 let echo: Echo;
-let wire: StartedWire;
+let wire: StartedTcpFaultProxy;
 
 beforeEach(async () => {
   echo = await echoServer('one');
-  wire = await startWire({ name: 'test', to: echo.endpoint });
+  wire = await startTcpFaultProxy({ name: 'test', to: echo.endpoint });
 });
 afterEach(async () => {
   await wire.close();
@@ -52,7 +52,7 @@ describe('a healthy wire', () => {
   });
 
   test.runIf(process.platform === 'linux')('connects from the given source address', async () => {
-    const from = await startWire({ name: 'from', to: echo.endpoint, from: '127.0.1.7' });
+    const from = await startTcpFaultProxy({ name: 'from', to: echo.endpoint, from: '127.0.1.7' });
     onTestFinished(() => from.close());
     const one = await tcpClient(from.port);
     onTestFinished(() => void one.socket.destroy());
@@ -190,5 +190,7 @@ describe('network faults', () => {
 });
 
 test('a wire fails to start on a port that is in use', async () => {
-  await expect(startWire({ name: 'second', to: echo.endpoint, port: wire.port })).rejects.toThrow(/Failed to start wire second: port \d+ /);
+  await expect(startTcpFaultProxy({ name: 'second', to: echo.endpoint, port: wire.port })).rejects.toThrow(
+    /Failed to start wire second: port \d+ /,
+  );
 });

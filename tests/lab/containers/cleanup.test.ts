@@ -3,9 +3,9 @@ import { existsSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connectDocker, type Docker } from '../../../packages/lab/src/docker/connect.js';
-import { sweepDocker } from '../../../packages/lab/src/docker/leftovers.js';
+import { removeContainersOfAllDeadLabs } from '../../../packages/lab/src/docker/leftovers.js';
 import { makeNetwork } from '../../../packages/lab/src/docker/networks.js';
-import { labsIn } from '../../../packages/lab/src/docker/remove-labelled.js';
+import { listLabFoldersInDocker } from '../../../packages/lab/src/docker/remove-labelled.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { makeLabFolder } from '../../../packages/lab/src/process/lab-folder.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
@@ -16,7 +16,7 @@ const BIN = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-c
 
 /** Returns the labs of one process, whose pid is in their folder name. Other test files start and stop labs at the same time. */
 const labsOf = async (docker: Docker, pid: number | undefined): Promise<readonly string[]> =>
-  (await labsIn(docker)).filter((folder) => basename(folder).includes(`-${pid}-`));
+  (await listLabFoldersInDocker(docker)).filter((folder) => basename(folder).includes(`-${pid}-`));
 
 /** Resolves when the lab reports that it is ready. Rejects with its stderr if it exits first. */
 function waitUntilReady(child: ChildProcess): Promise<string> {
@@ -41,10 +41,10 @@ describeDocker('cleanup of a container lab', () => {
 
   it('leaves nothing behind when the lab is stopped, and a second stop does nothing', { timeout: 2 * MINUTES }, async () => {
     const lab = await startLab({ nodes: 1, engine: 'docker', faults: ['node-on-other-database-server'] });
-    expect(await labsIn(docker)).toContain(lab.internals.warden.dir);
+    expect(await listLabFoldersInDocker(docker)).toContain(lab.internals.warden.dir);
     await lab.stop();
     await lab.stop();
-    expect(await labsIn(docker)).not.toContain(lab.internals.warden.dir);
+    expect(await listLabFoldersInDocker(docker)).not.toContain(lab.internals.warden.dir);
     expect(existsSync(lab.internals.warden.dir)).toBe(false);
   });
 
@@ -54,9 +54,9 @@ describeDocker('cleanup of a container lab', () => {
     const [folder = ''] = await labsOf(docker, child.pid);
     expect(existsSync(folder)).toBe(true);
     child.kill('SIGKILL');
-    await expect.poll(() => labsIn(docker), { timeout: MINUTES }).not.toContain(folder);
+    await expect.poll(() => listLabFoldersInDocker(docker), { timeout: MINUTES }).not.toContain(folder);
     await expect.poll(() => existsSync(folder), { timeout: MINUTES }).toBe(false);
-    expect(await labsIn(docker)).toContain(neighbour.warden.dir);
+    expect(await listLabFoldersInDocker(docker)).toContain(neighbour.warden.dir);
     expect(neighbour.nodes.every((node) => node.running())).toBe(true);
     expect(await neighbour.redis.command('PING')).toBe('PONG');
   });
@@ -76,15 +76,15 @@ describeDocker('an orphaned network that the engine refuses to remove', () => {
     const container = await docker.createContainer({ Image, HostConfig: { NetworkMode: network.name, AutoRemove: true } });
     await container.start();
     try {
-      await sweepDocker(docker);
-      expect(await labsIn(docker)).toContain(folder);
+      await removeContainersOfAllDeadLabs(docker);
+      expect(await listLabFoldersInDocker(docker)).toContain(folder);
     } finally {
       await container.remove({ force: true });
     }
     await expect
       .poll(async () => {
-        await sweepDocker(docker);
-        return labsIn(docker);
+        await removeContainersOfAllDeadLabs(docker);
+        return listLabFoldersInDocker(docker);
       })
       .not.toContain(folder);
   });

@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checksFor } from '../../../packages/aisbf-check/src/checks/own/load-own-checks.js';
+import { loadBuiltInAndOwnChecks } from '../../../packages/aisbf-check/src/checks/own/load-own-checks.js';
 import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
@@ -42,7 +42,7 @@ test('custom checks written for 2a6bb79 give the same results, live and from the
     const { view, document } = await runChecks({ cluster, env: lab.env, record });
     expect(resultsIn(view)).toEqual(expected);
     expect(document.findings).toMatchObject([{ culprits: [{ factor: 'node', level: 'aisbf-2' }], checks: ['not-the-second'] }]);
-    const again = assess(await readRecord(record), await checksFor(cluster), { now: new Date() });
+    const again = assess(await readRecord(record), await loadBuiltInAndOwnChecks(cluster), { now: new Date() });
     expect(resultsIn(again.view)).toEqual(expected);
   } finally {
     await rm(folder, { recursive: true });

@@ -1,6 +1,6 @@
 import type { MysqlTarget, RedisTarget } from '../../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { Secret } from '../../../packages/aisbf-check/src/model/secret.js';
-import { startWarden } from '../../../packages/lab/src/process/warden.js';
+import { startLabWatchdog } from '../../../packages/lab/src/process/warden.js';
 import { type Mariadb, startMariadb } from '../../../packages/lab/src/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../packages/lab/src/stores/redis.js';
 
@@ -15,7 +15,7 @@ export const STORE_PASSWORD = 'store-password-canary';
 
 /** A real database with a table of tokens and an account that can read and one that can write, and a real Redis. */
 export async function startStores(): Promise<Stores> {
-  const warden = await startWarden();
+  const warden = await startLabWatchdog();
   const mariadb = await startMariadb(warden, { name: 'db' });
   const redis = await startRedis(warden, { name: 'redis' });
   await mariadb.script(`

@@ -1,5 +1,5 @@
 import { countStreamChunks } from '../../../packages/lab/src/faults/observe/stream.js';
-import { startEdge } from '../../../packages/lab/src/net/edge.js';
+import { startFaultyHttpProxy } from '../../../packages/lab/src/net/edge.js';
 import { send } from '../../../packages/lab/src/send.js';
 import { EDIT_KEY } from '../injector.js';
 import { FAULTY_NODE, type Lookalike } from '../lookalike.js';
@@ -60,7 +60,7 @@ export const BALANCER_LOOKALIKES: readonly Lookalike[] = [
     cause: 'The balancer reaches each node through an nginx on its machine, which buffers streams. The balancer does not buffer.',
     async inject(injector, lab) {
       for (const { own, wires } of lab.nodes) {
-        const { endpoint, close } = await startEdge(own, { kind: 'hold' });
+        const { endpoint, close } = await startFaultyHttpProxy(own, { kind: 'hold' });
         injector.insertProxy([wires.balancer], own, endpoint.port, close);
       }
     },

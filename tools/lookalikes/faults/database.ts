@@ -1,4 +1,4 @@
-import { READER, WRITER } from '../../../packages/lab/src/files/secrets.js';
+import { READ_ONLY_MYSQL_ACCOUNT, WRITING_MYSQL_ACCOUNT } from '../../../packages/lab/src/files/secrets.js';
 import type { Lab, Proof } from '../../../packages/lab/src/lab.js';
 import { FAULTY_NODE, type Lookalike } from '../lookalike.js';
 import { allOf, listAsAdmin, queryMysql, responds, returns, takesAtLeast } from '../proofs.js';
@@ -45,10 +45,13 @@ export const DATABASE_LOOKALIKES: readonly Lookalike[] = [
         const [copy, original] = [`${RESTORED_SCHEMA}.${name}`, `${schema}.${name}`];
         return `CREATE TABLE ${copy} LIKE ${original}; INSERT INTO ${copy} SELECT * FROM ${original};`;
       });
-      const grants = [`SELECT ON ${RESTORED_SCHEMA}.* TO ${READER}`, `SELECT, INSERT, UPDATE, DELETE ON ${RESTORED_SCHEMA}.* TO ${WRITER}`];
+      const grants = [
+        `SELECT ON ${RESTORED_SCHEMA}.* TO ${READ_ONLY_MYSQL_ACCOUNT}`,
+        `SELECT, INSERT, UPDATE, DELETE ON ${RESTORED_SCHEMA}.* TO ${WRITING_MYSQL_ACCOUNT}`,
+      ];
       await injector.runSql(
         `CREATE DATABASE ${RESTORED_SCHEMA}; ${copies.join(' ')} ${grants.map((grant) => `GRANT ${grant};`).join(' ')}`,
-        `REVOKE ALL ON ${RESTORED_SCHEMA}.* FROM ${READER}, ${WRITER}; DROP DATABASE ${RESTORED_SCHEMA};`,
+        `REVOKE ALL ON ${RESTORED_SCHEMA}.* FROM ${READ_ONLY_MYSQL_ACCOUNT}, ${WRITING_MYSQL_ACCOUNT}; DROP DATABASE ${RESTORED_SCHEMA};`,
       );
       injector.editVariables((value, name) =>
         name === 'AISBF_MYSQL_NODES_URL' ? value : value.replace(`/${schema}`, `/${RESTORED_SCHEMA}`),
@@ -70,7 +73,8 @@ export const DATABASE_LOOKALIKES: readonly Lookalike[] = [
     resembles: 'database-connection-limit',
     cause: "The account of mysql.url has used up its connections per hour. MySQL has free connections, and accepts the nodes'.",
     async inject(injector, lab) {
-      const limit = (connections: number) => `ALTER USER ${READER} WITH MAX_CONNECTIONS_PER_HOUR ${connections}; FLUSH USER_RESOURCES;`;
+      const limit = (connections: number) =>
+        `ALTER USER ${READ_ONLY_MYSQL_ACCOUNT} WITH MAX_CONNECTIONS_PER_HOUR ${connections}; FLUSH USER_RESOURCES;`;
       await injector.runSql(limit(1), limit(0));
       await queryMysql(lab.env['AISBF_MYSQL_URL']);
     },

@@ -7,9 +7,9 @@
 
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
 import type { ClusterChange, Suspect } from '../model/finding.js';
-import { listed } from './listed.js';
+import { joinFirstNames } from './listed.js';
 import type { ClusterState, Fact } from './state.js';
-import { type Difference, route } from './topic.js';
+import { type Difference, routeComponent } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
 /** The names of components in sentences, by {@link keyOf}. */
@@ -22,8 +22,8 @@ function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): str
   const names = components.map((component) =>
     component.factor === 'node' ? component.level : (PROPER_NAMES[keyOf(component)] ?? keyOf(component)),
   );
-  if (names.length === 1) return listed(names);
-  return isEqual(names.toSorted(), nodes.toSorted()) ? 'every node' : `each of ${listed(names)}`;
+  if (names.length === 1) return joinFirstNames(names);
+  return isEqual(names.toSorted(), nodes.toSorted()) ? 'every node' : `each of ${joinFirstNames(names)}`;
 }
 
 function differencesOf(was: Fact, now: Fact): readonly Difference[] {
@@ -76,7 +76,7 @@ const affectedComponents = (group: readonly DatedDifference[]): readonly Suspect
 
 /** Translates the id of a rotation or provider, as topics use it, into the ids of the declared routes that call it, as findings use them. */
 const toDeclaredRoutes = (touched: Suspect, { routes }: ClusterState): readonly Suspect[] =>
-  touched.factor === 'route' ? routes.filter(({ calls }) => calls === touched.level).map(({ id }) => route(id)) : [touched];
+  touched.factor === 'route' ? routes.filter(({ calls }) => calls === touched.level).map(({ id }) => routeComponent(id)) : [touched];
 
 /**
  * Lists what changed in a cluster between 2 runs, newest first. A fact that only one of the runs saw is not a change.
@@ -102,7 +102,7 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
     ({ component }) => [keyOf(component)],
     (first, group) => {
       const items = uniq(group.flatMap(({ item }) => item ?? [])).toSorted();
-      return { ...first, says: `${first.says} ${listed(items)}`.trimEnd(), touches: affectedComponents(group) };
+      return { ...first, says: `${first.says} ${joinFirstNames(items)}`.trimEnd(), touches: affectedComponents(group) };
     },
   );
   // Joins the nodes that have the same sentence. Components of other kinds stay separate.

@@ -9,25 +9,26 @@ import { responseView } from '../contracts/http-response.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 import type { Observation, Row } from '../model/observation.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
-import { BALANCER, MYSQL, node, REDIS } from './topic.js';
+import { BALANCER, MYSQL, nodeComponent, REDIS } from './topic.js';
 
 /** Returns the component that a probe is sent to. Returns undefined for a node of another environment (`neighbour`) and for multi-step probes. */
 export function targetOf(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return MYSQL;
   if (request.kind === 'redis') return REDIS;
   if (!('to' in request) || request.to.kind === 'neighbour') return undefined;
-  return request.to.kind === 'node' ? node(request.to.id) : BALANCER;
+  return request.to.kind === 'node' ? nodeComponent(request.to.id) : BALANCER;
 }
 
 /** Returns true for this tool's background monitor of Redis. It has a result even if Redis does not respond. */
-export const isWatch = ({ question }: Observation): boolean => question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
+export const isRedisMonitor = ({ question }: Observation): boolean =>
+  question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
 
-export const exchangesOf = oncePer((view: RunView) => httpExchanges(view.record.observations));
+export const exchangesOf = memoizePerObject((view: RunView) => httpExchanges(view.record.observations));
 
 /** Groups the probes that were sent by the component that `componentOf` assigns to each. */
-export function probesBy(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
+export function groupProbesByComponent(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();
   for (const probe of view.record.observations) {
     const component = componentOf(probe.question);
@@ -48,7 +49,7 @@ export function listingsOf(view: RunView, id: EndpointId): readonly { readonly c
   return exchangesOf(view).flatMap(({ request, http }) => {
     if (request.to.kind !== 'node' || request.path !== path || http?.status !== 200) return [];
     const { json } = responseView(http);
-    return schema.safeParse(json).success ? { component: node(request.to.id), json } : [];
+    return schema.safeParse(json).success ? { component: nodeComponent(request.to.id), json } : [];
   });
 }
 
@@ -56,7 +57,7 @@ export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefin
   probe?.outcome.kind === 'answered' && probe.outcome.answer.kind === 'sql' ? probe.outcome.answer.rows : undefined;
 
 /** Returns the rows of an inventory query, such as that for users. Returns undefined if it was not run, or if it reached its LIMIT. */
-export function inventoryOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
+export function inventoryRowsOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
   const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
   const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));
   const mayBeTruncated = sql?.endsWith(`LIMIT ${rows?.length}`);

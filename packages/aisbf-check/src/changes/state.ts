@@ -21,7 +21,7 @@ export interface ClusterState {
 }
 
 /** Removes the digests of redacted secrets. Each run hashes with its own key, so they would always look like a change. */
-export function comparable({ component, name, values }: Sighting): Sighting {
+export function withoutSecretDigests({ component, name, values }: Sighting): Sighting {
   const renamed = mapKeys(values, (_, key) => withoutDigests(String(key)));
   return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
 }
@@ -35,7 +35,9 @@ export function stateOf(view: RunView): ClusterState {
   // A run that probed from several machines has one view for each of them.
   const views = view.vantages ?? [view];
   const all = views.flatMap((machineView) =>
-    topics.flatMap((topic) => topic.read(machineView).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
+    topics.flatMap((topic) =>
+      topic.read(machineView).map((sighting): Fact => ({ ...withoutSecretDigests(sighting), topic: topic.id, at })),
+    ),
   );
   const groups = groupBy(all, ({ topic, component: { factor: kind, level: id }, name = '' }) => JSON.stringify([topic, kind, id, name]));
   // A fact that varies within one run (by worker or probing machine) is dropped, because it has no single value to compare.

@@ -42,17 +42,17 @@ const componentOfKind =
   (factor: Suspect['factor']) =>
   (level: string): Suspect => ({ factor, level });
 
-export const node = componentOfKind('node');
-export const provider = componentOfKind('provider');
-export const identity = componentOfKind('identity');
-export const route = componentOfKind('route');
-export const setting = componentOfKind('setting');
+export const nodeComponent = componentOfKind('node');
+export const providerComponent = componentOfKind('provider');
+export const identityComponent = componentOfKind('identity');
+export const routeComponent = componentOfKind('route');
+export const settingComponent = componentOfKind('setting');
 export const MYSQL: Suspect = { factor: 'store', level: 'mysql' };
 export const REDIS: Suspect = { factor: 'store', level: 'redis' };
 /** The balancer is the entry point of the cluster. */
 export const BALANCER: Suspect = { factor: 'entry', level: 'balancer' };
 /** Stands for the cluster as a whole. */
-export const EVERYTHING: Suspect = { factor: 'everything', level: '*' };
+export const WHOLE_CLUSTER: Suspect = { factor: 'everything', level: '*' };
 
 /** Returns a sighting of one value, or an empty list if the value is undefined. */
 export const singleSighting = (component: Suspect, value: string | undefined, name = ''): readonly Sighting[] =>
@@ -67,16 +67,16 @@ export const compareSingleValue =
   };
 
 /** Represents a set of names as keys with empty values. */
-export const setOf = (names: readonly string[]): Values => Object.fromEntries(names.map((name) => [name, '']));
+export const namesAsValues = (names: readonly string[]): Values => Object.fromEntries(names.map((name) => [name, '']));
 
 /** An entry of a complete listing that was added (`was` is undefined), was removed (`now` is undefined), or changed its value. */
-export interface Entry {
+export interface ChangedEntry {
   readonly key: string;
   readonly was: string | undefined;
   readonly now: string | undefined;
 }
 
-export function differingEntries(was: Values, now: Values): readonly Entry[] {
+export function differingEntries(was: Values, now: Values): readonly ChangedEntry[] {
   const [before, after] = [new Map(Object.entries(was)), new Map(Object.entries(now))];
   return [...new Set([...before.keys(), ...after.keys()])]
     .toSorted()

@@ -10,18 +10,18 @@ import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import { usualCostParts } from '../specs/cost.js';
 import type { CheckContext, CostPart } from './core/check.js';
-import { chats, reads } from './core/cost-parts.js';
-import { allowed, globalIdentities, probedNodes, testUserOf, userIdentities } from './core/nodes.js';
+import { costOfChats, costOfReads } from './core/cost-parts.js';
+import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from './core/nodes.js';
 import { concurrentClients } from './isolation/clients.js';
 import { CHATS_PER_CLIENT } from './isolation/marked-chats.js';
 import { WORKER_CONNECTIONS } from './node-health/steady.js';
 import { watchRequests } from './node-health/watch.js';
 import { protectedPaths } from './private-responses/protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './private-responses/rounds.js';
-import { harmKind } from './probes/chat.js';
+import { providerRoutingKind } from './probes/chat.js';
 import { toNode } from './probes/http.js';
-import { balancerRoots } from './scenarios/balancer-roots.js';
-import { usualControls, usualRouteChat } from './scenarios/chat-cases.js';
+import { balancerRootRequests } from './scenarios/balancer-roots.js';
+import { usualControlChatsCost, usualRouteChatCost } from './scenarios/chat-cases.js';
 import { whyChangesAreForbidden } from './scenarios/convergence.js';
 import { deliveryRequests } from './scenarios/delivery.js';
 import { connectionRequests } from './scenarios/new-connections.js';
@@ -39,58 +39,58 @@ const noRequests: Estimate = () => [];
 const ifSpending =
   (estimate: Estimate): Estimate =>
   (testCase, ctx) =>
-    allowed(ctx, 'spends') ? estimate(testCase, ctx) : [];
+    isEffectAllowed(ctx, 'spends') ? estimate(testCase, ctx) : [];
 
-const mayWrite = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
+const mayWrite = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
 
 /** Estimates this many requests, but only if the run may change the cluster's data. */
 const ifChanging =
   (requests: number): Estimate =>
   (_testCase, ctx) =>
-    mayWrite(ctx) && whyChangesAreForbidden(ctx) === undefined ? [reads(requests)] : [];
+    mayWrite(ctx) && whyChangesAreForbidden(ctx) === undefined ? [costOfReads(requests)] : [];
 
 const tokenProbes = (node: string | undefined, ctx: CheckContext): CostPart =>
-  reads(globalIdentities(ctx.cluster).length, `tokens ${node}`);
-const connections = (node: string, ctx: CheckContext): CostPart => reads(connectionRequests(ctx, node).length, `connections ${node}`);
-const throughBalancer = (ctx: CheckContext): CostPart => reads(balancerRoots(ctx).length, 'balancer roots');
+  costOfReads(globalIdentities(ctx.cluster).length, `tokens ${node}`);
+const connections = (node: string, ctx: CheckContext): CostPart => costOfReads(connectionRequests(ctx, node).length, `connections ${node}`);
+const throughBalancer = (ctx: CheckContext): CostPart => costOfReads(balancerRootRequests(ctx).length, 'balancer roots');
 
 /** Estimates a test case that reads one listing. The root page and the version are free, because detecting the release has requested them. */
 const listing: Estimate = ({ node, part = '' }, ctx) => {
   const isOpen = part === 'models' || part === 'models-v1';
   if (part === 'root' || part === 'version' || (!isOpen && globalIdentities(ctx.cluster).length === 0)) return [];
-  return [tokenProbes(node, ctx), reads(1, `${part} ${node}`)];
+  return [tokenProbes(node, ctx), costOfReads(1, `${part} ${node}`)];
 };
 
 const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
   if (part === undefined) return [tokenProbes(node, ctx)];
   if (part === 'connections') return [connections(node, ctx)];
-  const isWatched = allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
+  const isWatched = isEffectAllowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
   return [
-    reads(userIdentities(ctx.cluster).length > 0 ? WORKER_CONNECTIONS : 0),
-    reads(deliveryRequests(ctx, toNode(node)).length),
-    reads(isWatched ? Math.round(watchRequests(ctx, node).length * WATCHED_SHARE) : 0),
+    costOfReads(userIdentities(ctx.cluster).length > 0 ? WORKER_CONNECTIONS : 0),
+    costOfReads(deliveryRequests(ctx, toNode(node)).length),
+    costOfReads(isWatched ? Math.round(watchRequests(ctx, node).length * WATCHED_SHARE) : 0),
   ];
 };
 
 /** The check `auth-matrix` sends every request of the check `identities` too. They are counted twice, which is about 3% of a run. */
 const identities: Estimate = ({ node, part }) => {
   const isFree = node === undefined || part === 'no-token' || part === 'environment';
-  return isFree ? [] : [reads(1)];
+  return isFree ? [] : [costOfReads(1)];
 };
 
 const routeChat: Estimate = (testCase, ctx) => {
   const { node, route } = testCase;
   const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
   // Before a rotation or an autoselect is called, direct control chats test its providers.
-  const needsControls = node !== undefined && model !== undefined && harmKind(model) !== 'direct';
-  return [usualRouteChat(testCase), ...(needsControls ? usualControls(ctx, node) : [])];
+  const needsControls = node !== undefined && model !== undefined && providerRoutingKind(model) !== 'direct';
+  return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
 const privateResponses: Estimate = ({ part }, ctx) => {
   const kind = part === 'kept' ? 'kept' : 'concurrent';
   return [
     throughBalancer(ctx),
-    ...protectedPaths(ctx).map((subject) => reads(sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length)),
+    ...protectedPaths(ctx).map((subject) => costOfReads(sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length)),
   ];
 };
 
@@ -105,38 +105,38 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-models': listing,
   'clock-skew': noRequests,
   tls: noRequests,
-  'separate-processes': () => [reads(CONNECTIONS.usual)],
+  'separate-processes': () => [costOfReads(CONNECTIONS.usual)],
   identities,
-  'auth-matrix': () => [reads(1)],
+  'auth-matrix': () => [costOfReads(1)],
   // The canary token is tried after each of its 4 changes.
   revocation: ifChanging(4),
   // A node gets one login, and the sessions of up to 3 nodes.
-  'dashboard-session': ({ part }, { cluster }) => [reads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)],
+  'dashboard-session': ({ part }, { cluster }) => [costOfReads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)],
   'same-inventory': listing,
   'same-version': listing,
-  consistency: () => [reads(1)],
+  consistency: () => [costOfReads(1)],
   'database-state': noRequests,
-  'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [reads(1)] : []),
+  'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [costOfReads(1)] : []),
   'migration-level': noRequests,
-  'same-user-config': () => [reads(1)],
+  'same-user-config': () => [costOfReads(1)],
   // A node gets 3 reloads, and 2 listings that show the change.
   'config-convergence': ifChanging(5),
   'redis-health': noRequests,
   // The write is a chat of `route-matrix`, and the read repeats it on another node.
-  'shared-cache': ifSpending(({ part }) => (part === 'read' ? [chats(1)] : [])),
-  'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [reads(1), chats(1)])),
+  'shared-cache': ifSpending(({ part }) => (part === 'read' ? [costOfChats(1)] : [])),
+  'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [costOfReads(1), costOfChats(1)])),
   // The test cases without a node compare chats of other checks.
-  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [chats(concurrentClients(ctx).length * CHATS_PER_CLIENT)])),
+  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [costOfChats(concurrentClients(ctx).length * CHATS_PER_CLIENT)])),
   'balancer-parity': ({ node }, ctx) =>
-    node === undefined ? [throughBalancer(ctx), reads(deliveryRequests(ctx, { kind: 'balancer' }).length)] : [connections(node, ctx)],
+    node === undefined ? [throughBalancer(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length)] : [connections(node, ctx)],
   'private-responses': privateResponses,
-  'request-size': () => [reads(1)],
-  'cross-origin': () => [reads(1)],
+  'request-size': () => [costOfReads(1)],
+  'cross-origin': () => [costOfReads(1)],
   'route-matrix': ifSpending(routeChat),
   'duplicate-chats': ifSpending(routeChat),
   latency: ifSpending(routeChat),
   cost: ifSpending(routeChat),
-  streaming: ifSpending(() => [chats(1)]),
+  streaming: ifSpending(() => [costOfChats(1)]),
   [SPECS_CHECK]: specs,
 };
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { COMPARED_TOPICS } from '../model/configuration-snapshot.js';
-import { text } from './value-schemas.js';
+import { nonEmptyString } from './value-schemas.js';
 
 // The schema of the key `acceptedDifferences` in a cluster file. It lists the intended differences between the configuration of this
 // cluster and that of a reference cluster, with which `aisbf-check gate --against` compares it.
@@ -14,7 +14,7 @@ const acceptedDifference = z.strictObject({
   field: optionalText.describe('Its member, model, column or setting that differs. Omit it if only one cluster has the name.'),
   from: optionalText.describe('The exact value in the reference cluster. Omit it if the reference lacks the thing.'),
   to: optionalText.describe('The exact value in this cluster. Omit it if this cluster lacks the thing.'),
-  reason: text.describe('Why this difference is intended.'),
+  reason: nonEmptyString.describe('Why this difference is intended.'),
 });
 
 /** A list of accepted differences. Null counts as an empty list, because YAML reads a key without any entry as null. */

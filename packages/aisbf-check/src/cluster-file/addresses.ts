@@ -3,7 +3,7 @@ import type { ClusterNode } from './cluster.js';
 // Compares the addresses in cluster files, to tell whether two files describe the same cluster.
 
 /** Normalises a URL to `host:port/path` for comparison. It ignores the case of the host, the protocol and a trailing slash. */
-export function addressOf(url: string): string {
+export function normalizedAddress(url: string): string {
   try {
     const { protocol, hostname, port, pathname } = new URL(url);
     return `${hostname}:${port || (protocol === 'https:' ? '443' : '80')}${pathname.replace(/\/+$/, '')}`;
@@ -27,7 +27,8 @@ export interface ClusterPlaces {
 }
 
 /** Appends the Host header to the address, because several nodes may share one address and differ only in that header. */
-const addressWithHost = ({ url, host }: DeclaredAddress): string => (host === undefined ? addressOf(url) : `${addressOf(url)} (${host})`);
+const addressWithHost = ({ url, host }: DeclaredAddress): string =>
+  host === undefined ? normalizedAddress(url) : `${normalizedAddress(url)} (${host})`;
 
 /** False for a placeholder. `aisbf-check export` anonymises a run record by replacing every host with a name that ends in `.invalid`. */
 const isRealAddress = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);

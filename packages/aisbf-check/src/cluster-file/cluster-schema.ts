@@ -4,19 +4,19 @@ import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
 import { notifySchema } from './notify-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import {
-  amount,
-  count,
-  date,
   externalValueSchemas,
+  getRequestSchema,
   headerName,
-  id,
-  model,
-  positive,
-  projection,
-  query,
+  idSchema,
+  isoDateSchema,
+  jmesPathSchema,
+  modelNameSchema,
+  moneyAmount,
+  nonEmptyString,
+  nonNegativeInteger,
+  positiveInteger,
   regularExpression,
-  request,
-  text,
+  sqlSelectSchema,
 } from './value-schemas.js';
 import type { ValueSources } from './value-sources.js';
 
@@ -33,13 +33,13 @@ const optional = z.exactOptional;
 
 /** The keys of a temporary exception. A drained node and a waived finding both have them. */
 const exceptionKeys = {
-  reason: text.describe('Why this is tolerated.'),
+  reason: nonEmptyString.describe('Why this is tolerated.'),
   link: optional(z.url('not a valid URL')).describe('The address of a ticket.'),
-  expires: date.describe('The last day on which it applies, as YYYY-MM-DD.'),
+  expires: isoDateSchema.describe('The last day on which it applies, as YYYY-MM-DD.'),
 };
 
 /** A positive integer with a default. The name of the key states the unit. */
-const limit = (value: number) => positive.default(value);
+const limit = (value: number) => positiveInteger.default(value);
 
 const limits = z.strictObject({
   connectTimeoutMs: limit(3_000).describe('Time to open a connection, in milliseconds.'),
@@ -71,18 +71,18 @@ const expectation = z.strictObject({
   schema: optional(z.enum(judgedSchemaNames)).describe('The shipped schema that the response must fit. Default: chat.'),
   prompt: optional(z.string().min(1)).describe('The prompt of the chat. It gets a unique prefix that bypasses the response cache.'),
   content: optional(regularExpression).describe('Regular expression that the text of the response must match.'),
-  maxLatencyMs: optional(positive).describe('Maximum time until the response is complete, in milliseconds.'),
-  maxTokens: optional(positive).describe('Maximum usage.total_tokens of one response.'),
+  maxLatencyMs: optional(positiveInteger).describe('Maximum time until the response is complete, in milliseconds.'),
+  maxTokens: optional(positiveInteger).describe('Maximum usage.total_tokens of one response.'),
   streaming: optional(z.boolean()).describe('true: the route is also tested with a stream.'),
 });
 
 const budget = z
   .strictObject({
-    requests: optional(count).describe('Maximum number of requests in a run.'),
-    completions: optional(count).describe('Maximum number of completions in a run.'),
-    tokens: optional(count).describe('Maximum number of tokens (usage.total_tokens) in a run.'),
-    cost: optional(amount).describe('Maximum cost of a run, in the currency of costPerMillionTokens.'),
-    costPerMillionTokens: optional(amount).describe('The highest price of a million tokens on any route.'),
+    requests: optional(nonNegativeInteger).describe('Maximum number of requests in a run.'),
+    completions: optional(nonNegativeInteger).describe('Maximum number of completions in a run.'),
+    tokens: optional(nonNegativeInteger).describe('Maximum number of tokens (usage.total_tokens) in a run.'),
+    cost: optional(moneyAmount).describe('Maximum cost of a run, in the currency of costPerMillionTokens.'),
+    costPerMillionTokens: optional(moneyAmount).describe('The highest price of a million tokens on any route.'),
   })
   .refine(({ cost, costPerMillionTokens }) => cost === undefined || costPerMillionTokens !== undefined, {
     path: ['cost'],
@@ -99,11 +99,14 @@ const convergence = z.strictObject({
 
 /** A route is a model name that the user's applications call. An identity is a caller with an API token. */
 const route = z.strictObject({
-  id: id.describe('The name of the route in tests and findings.'),
-  model: model.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
-  identities: z.array(id).min(1, 'is missing: which identity calls this route?').describe('Ids of the identities whose apps call it.'),
+  id: idSchema.describe('The name of the route in tests and findings.'),
+  model: modelNameSchema.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
+  identities: z
+    .array(idSchema)
+    .min(1, 'is missing: which identity calls this route?')
+    .describe('Ids of the identities whose apps call it.'),
   expect: expectation.prefault({}).describe('The conditions that the response must meet.'),
-  timeoutMs: optional(positive).describe('How long to wait for one chat of this route. Default: 60000.'),
+  timeoutMs: optional(positiveInteger).describe('How long to wait for one chat of this route. Default: 60000.'),
   forceStream: optional(z.boolean()).describe(
     'true: send the stream of expect.streaming even if it may put an Ollama provider into cooldown on all nodes.',
   ),
@@ -116,16 +119,16 @@ const route = z.strictObject({
 const inlineSpec = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec' }] });
 
 const consistencyItem = z.strictObject({
-  id: id.describe('The name of the item in tests and findings.'),
-  request: request.describe('GET /path; {username} is filled in from the identity.'),
-  as: optional(id).describe('Identity whose token is sent; default: none.'),
-  project: optional(projection).describe('JMESPath; default: the whole body.'),
+  id: idSchema.describe('The name of the item in tests and findings.'),
+  request: getRequestSchema.describe('GET /path; {username} is filled in from the identity.'),
+  as: optional(idSchema).describe('Identity whose token is sent; default: none.'),
+  project: optional(jmesPathSchema).describe('JMESPath; default: the whole body.'),
   expect: z
     .enum(['agree', 'equal', 'rows'])
     .default('agree')
     .describe('agree: all nodes return the same. equal: each returns value. rows: each returns what sql selects.'),
   value: optional(z.json()).describe('The value for expect: equal.'),
-  sql: optional(query).describe('The SELECT statement for expect: rows.'),
+  sql: optional(sqlSelectSchema).describe('The SELECT statement for expect: rows.'),
 });
 
 /**
@@ -136,14 +139,14 @@ export function clusterSchema(sources: ValueSources) {
   const { token, tokenIfSet, password, httpUrl, httpUrlIfSet, storeUrl, path, proxy } = externalValueSchemas(sources);
   const tls = z.strictObject({
     ca: optional(path).describe('A PEM file with the authorities to trust, relative to this file.'),
-    serverName: optional(text).describe('The name that the certificate must have. Default: the host of the address.'),
+    serverName: optional(nonEmptyString).describe('The name that the certificate must have. Default: the host of the address.'),
     cert: optional(path).describe('A PEM file with the client certificate.'),
     key: optional(path).describe('A PEM file with the key of the client certificate.'),
   });
   const identity = z.strictObject({
-    id: id.describe('The name by which routes and specs refer to this identity. Default: its username.'),
+    id: idSchema.describe('The name by which routes and specs refer to this identity. Default: its username.'),
     kind: z.enum(['global', 'user']).describe("global: listed in the nodes' configuration. user: a row of the shared database."),
-    username: optional(text).describe('For a user identity: the user name, exactly as in the database.'),
+    username: optional(nonEmptyString).describe('For a user identity: the user name, exactly as in the database.'),
     scope: optional(z.enum(['api', 'mcp', 'both'])).describe('The scope that the token should have.'),
     role: optional(z.enum(['user', 'admin'])).describe('The role of the user. Only an admin can call global routes.'),
     harness: optional(z.boolean()).describe('true: this is the dedicated test user (at most one). Checks write only its rows.'),
@@ -159,8 +162,8 @@ export function clusterSchema(sources: ValueSources) {
   });
   const mysqlUrl = (key: string) => storeUrl(['mysql:', 'mariadb:'], `mysql.${key}`);
   return z.strictObject({
-    name: id.describe('The name of the cluster in reports.'),
-    environment: id.default('production').describe('The name of the environment. Names with prod, prd or live mean production.'),
+    name: idSchema.describe('The name of the cluster in reports.'),
+    environment: idSchema.default('production').describe('The name of the environment. Names with prod, prd or live mean production.'),
     contract: z.enum(['auto', 'aisbf-0.99', 'playbook']).default('auto').describe('The behaviour to expect of a node. auto: detect it.'),
     release: optional(z.string().regex(/^\d+\.\d+\.\d+$/, "must be a release such as '0.99.87'")).describe(
       'The release of AISBF whose known defects apply. Default: detected.',
@@ -178,16 +181,16 @@ export function clusterSchema(sources: ValueSources) {
         maxBodyBytes: optional(z.int().min(1024).max(MAX_REQUEST_BODY_BYTES)).describe(
           'The largest request body that clients may send. One request of that size is sent, which no provider gets.',
         ),
-        host: optional(text).describe('The Host header to send in place of the host of the address.'),
+        host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
         tls: optional(tls).describe('TLS settings for this address.'),
       }),
     ).describe('The load balancer in front of the nodes.'),
     nodes: z
       .array(
         z.strictObject({
-          id: id.describe('The name of the node in tests and findings.'),
+          id: idSchema.describe('The name of the node in tests and findings.'),
           url: httpUrl.describe('The address of the node.'),
-          host: optional(text).describe('The Host header to send in place of the host of the address.'),
+          host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
           tls: optional(tls).describe('TLS settings for this address.'),
           drain: optional(z.strictObject(exceptionKeys)).describe(
             'Marks the node as drained: it is not probed, and its absence is not a finding.',
@@ -195,9 +198,13 @@ export function clusterSchema(sources: ValueSources) {
           standby: optional(z.boolean()).describe(
             'true: the balancer need not send it traffic (backup, canary, blue-green, another region). false: it must get traffic.',
           ),
-          workers: optional(positive).describe('How many processes serve this address, as set by WEB_CONCURRENCY or uvicorn --workers.'),
-          mysqlHost: optional(text).describe('The client host under which MySQL sees this node.'),
-          upstream: optional(text).describe("The node's name in the balancer's header, if it is neither its id nor its host:port."),
+          workers: optional(positiveInteger).describe(
+            'How many processes serve this address, as set by WEB_CONCURRENCY or uvicorn --workers.',
+          ),
+          mysqlHost: optional(nonEmptyString).describe('The client host under which MySQL sees this node.'),
+          upstream: optional(nonEmptyString).describe(
+            "The node's name in the balancer's header, if it is neither its id nor its host:port.",
+          ),
         }),
       )
       .min(1, 'list at least one node')
@@ -222,27 +229,27 @@ export function clusterSchema(sources: ValueSources) {
           'The address: redis://, or rediss:// for TLS. The password is a variable.',
         ),
         tls: optional(tls).describe('TLS settings for this address.'),
-        cachePrefix: text.default(DEFAULT_CACHE_PREFIX).describe('The prefix that the nodes should give their cache keys.'),
-        responsePrefix: text.default(DEFAULT_RESPONSE_PREFIX).describe('The prefix that the nodes should give cached responses.'),
+        cachePrefix: nonEmptyString.default(DEFAULT_CACHE_PREFIX).describe('The prefix that the nodes should give their cache keys.'),
+        responsePrefix: nonEmptyString.default(DEFAULT_RESPONSE_PREFIX).describe('The prefix that the nodes should give cached responses.'),
         responseCache: optional(z.boolean()).describe(
           'true: the nodes keep their response cache there. false: it is off, or in memory, and not tested.',
         ),
-        maxTtlSeconds: positive.default(86_400).describe('Maximum acceptable TTL of a cached response.'),
+        maxTtlSeconds: positiveInteger.default(86_400).describe('Maximum acceptable TTL of a cached response.'),
       }),
     ).describe('The cache that all nodes share.'),
     proxy: optional(proxy),
     neighbours: z
       .array(
         z.strictObject({
-          name: id.describe('The name of that environment.'),
-          cachePrefix: optional(text).describe('The prefix of its cache keys.'),
-          responsePrefix: optional(text).describe('The prefix of its cached responses.'),
+          name: idSchema.describe('The name of that environment.'),
+          cachePrefix: optional(nonEmptyString).describe('The prefix of its cache keys.'),
+          responsePrefix: optional(nonEmptyString).describe('The prefix of its cached responses.'),
           probe: optional(
             z.strictObject({
               url: httpUrl.describe('The address of one of its nodes.'),
               tls: optional(tls).describe('TLS settings for this address.'),
               identity: identity.describe('An identity of that environment.'),
-              model: model.describe('A model that this identity can call there.'),
+              model: modelNameSchema.describe('A model that this identity can call there.'),
             }),
           ).describe('How to send a chat through that environment, to see where it caches.'),
         }),
@@ -251,15 +258,15 @@ export function clusterSchema(sources: ValueSources) {
       .describe('Other environments on the same MySQL or Redis.'),
     rateLimit: optional(
       z.strictObject({
-        requests: positive.describe('Maximum number of requests with one token in a window.'),
-        windowSeconds: positive.default(60).describe('The length of the window.'),
+        requests: positiveInteger.describe('Maximum number of requests with one token in a window.'),
+        windowSeconds: positiveInteger.default(60).describe('The length of the window.'),
         counted: z.enum(['node', 'cluster']).describe('node: each node counts for itself. cluster: all count together.'),
         identity: identity.describe('An identity that is used for nothing else, because the check exhausts its limit.'),
       }),
     ).describe('The rate limit that the nodes should apply to a client.'),
     routes: z.array(route).default([]).describe('The routes that your applications call. Each is tested on every node.'),
     consistency: z.array(consistencyItem).default([]).describe('Responses that must be the same on all nodes.'),
-    specs: optional(z.union([text, z.array(z.union([text, inlineSpec]))])).describe(
+    specs: optional(z.union([nonEmptyString, z.array(z.union([nonEmptyString, inlineSpec]))])).describe(
       'Folders, files and globs of spec files, relative to this file, or specs in place. "!PATH" excludes files.',
     ),
     limits: limits.prefault({}).describe('Time-outs, concurrency and sizes of a run.'),
@@ -269,15 +276,15 @@ export function clusterSchema(sources: ValueSources) {
       .describe(
         'Permissions beyond reading. spends: completions. mutates: changes as the test user. harm: repeated calls to a failing provider.',
       ),
-    require: optional(z.array(id)).describe('Ids of checks that must have a result. Default: all that the permissions allow.'),
+    require: optional(z.array(idSchema)).describe('Ids of checks that must have a result. Default: all that the permissions allow.'),
     budget: optional(budget).describe('Limits on what one run may send and spend.'),
     convergence: optional(convergence).describe('How soon every node must show a change, and whether checks may make changes here.'),
     notify: optional(notifySchema({ token: tokenIfSet, httpUrl: httpUrlIfSet })),
     waivers: z
       .array(
         z.strictObject({
-          finding: id.describe('The id of the finding.'),
-          culprits: z.array(id).describe('Its suspects. All of them must match.'),
+          finding: idSchema.describe('The id of the finding.'),
+          culprits: z.array(idSchema).describe('Its suspects. All of them must match.'),
           ...exceptionKeys,
         }),
       )

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import type { z } from 'zod';
 import { notifySchema } from './notify-schema.js';
 import { ClusterFileError, describeProblems } from './problem.js';
-import { problemsIn } from './problems-in.js';
+import { locateProblems } from './problems-in.js';
 import { withLongWebhook } from './short-forms.js';
 import { type ExternalValueSchemas, externalValueSchemas } from './value-schemas.js';
 import type { ValueSources } from './value-sources.js';
@@ -42,7 +42,7 @@ export function parseConfiguration<T>(text: string, { path, name, page, schema, 
   // The schema is used once, so compiling it (Zod's JIT) would take longer than it saves.
   const parsed = source.broken ? undefined : fileSchema.safeParse(value, { jitless: true });
   const schemaErrors = parsed?.error === undefined ? [] : toValidationErrors(parsed.error.issues, fileSchema, value);
-  const problems = problemsIn(source, schemaErrors);
+  const problems = locateProblems(source, schemaErrors);
   if (parsed?.success && problems.length === 0) return parsed.data;
   throw new ClusterFileError(path, problems, { summary: describeProblems({ file: path, name, page }, problems) });
 }

@@ -8,7 +8,7 @@ export function encodingOf([first, second]: Uint8Array): 'utf-16le' | 'utf-16be'
  * The Unicode replacement character, which `decodeText` returns for bytes that it cannot decode. A text that contains it was saved in
  * some other, unknown encoding.
  */
-export const UNDECODED = '\ufffd';
+export const REPLACEMENT_CHARACTER = '\ufffd';
 
 /** Reads UTF-8 or UTF-16, without the byte order mark. */
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes);

@@ -1,14 +1,14 @@
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { Secret } from '../model/secret.js';
-import { addressOf } from './addresses.js';
+import { normalizedAddress } from './addresses.js';
 import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
 import { crossCheck } from './cross-checks.js';
 import { didYouMean } from './did-you-mean.js';
 import { likelyMistakes, unusableParameters } from './likely-mistakes.js';
 import { ClusterFileError, type Problem } from './problem.js';
-import { problemsIn } from './problems-in.js';
+import { locateProblems } from './problems-in.js';
 import { readConfigurationText, readTokenText, whyUnreadable } from './read-text.js';
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
@@ -41,7 +41,7 @@ function findDuplicateAddresses(
   const firstNodeIdByAddress = new Map<string, string>();
   return nodes.flatMap(({ id, url, host }, index): readonly ValidationError[] => {
     // Nodes may share one address and differ only in the Host header.
-    const address = `${addressOf(url)} ${host ?? ''}`;
+    const address = `${normalizedAddress(url)} ${host ?? ''}`;
     const first = firstNodeIdByAddress.get(address);
     if (first === undefined) firstNodeIdByAddress.set(address, id);
     return first === undefined
@@ -120,10 +120,10 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
     ...(parsed.success ? unusableParameters(parsed.data) : []),
     ...(options.warn === undefined ? unknownChecks : []),
   ];
-  const problems = problemsIn(source, errors);
+  const problems = locateProblems(source, errors);
   if (parsed.success && problems.length === 0) {
     const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
-    for (const warning of problemsIn(source, warnings)) options.warn?.(warning);
+    for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
     // `withWrittenKeys` records which values the user set explicitly, as opposed to defaults.
     return { cluster: withWrittenKeys(toCluster(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
   }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type ExternalValueSchemas, positive, text } from './value-schemas.js';
+import { type ExternalValueSchemas, nonEmptyString, positiveInteger } from './value-schemas.js';
 
 const optional = z.exactOptional;
 
@@ -10,7 +10,7 @@ const optional = z.exactOptional;
 export const notifySchema = ({ token, httpUrl }: Pick<ExternalValueSchemas, 'token' | 'httpUrl'>) =>
   z
     .strictObject({
-      remindAfterHours: positive.default(72).describe('An ongoing finding is reported again after this many hours.'),
+      remindAfterHours: positiveInteger.default(72).describe('An ongoing finding is reported again after this many hours.'),
       slack: optional(token).describe('Incoming webhook of Slack.'),
       teams: optional(token).describe('Webhook of a Teams workflow.'),
       // Users may also write only the address, which is expanded to `{ url }` before validation. `meta` makes editors accept that form.
@@ -28,8 +28,8 @@ export const notifySchema = ({ token, httpUrl }: Pick<ExternalValueSchemas, 'tok
       email: optional(
         z.strictObject({
           smtp: token.describe('smtps://USER:PASSWORD@HOST'),
-          from: text.describe('The sender.'),
-          to: z.array(text).min(1, 'list at least one recipient').describe('The recipients.'),
+          from: nonEmptyString.describe('The sender.'),
+          to: z.array(nonEmptyString).min(1, 'list at least one recipient').describe('The recipients.'),
         }),
       ).describe('Sends each notification by email.'),
       github: optional(

@@ -24,7 +24,7 @@ function distinct(problems: readonly Problem[]): Problem[] {
 }
 
 /** Gives each validation error its line and column, and returns them together with the YAML errors, in the order of the file. */
-export function problemsIn(source: YamlSource, errors: readonly ValidationError[]): readonly Problem[] {
+export function locateProblems(source: YamlSource, errors: readonly ValidationError[]): readonly Problem[] {
   const located = errors.map(({ at, path, message }): Problem => {
     const position = at === 'key' ? source.keyAt(path) : source.valueAt(path);
     return { ...position, path: formatPath(path), message };

@@ -1,7 +1,7 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
-import { ADDRESS_TOO_LONG, expand, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
+import { ADDRESS_TOO_LONG, expandVariables, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
 // Resolves the HTTP proxy that the key `proxy` of a cluster file, or the option `--proxy`, selects.
 
@@ -88,7 +88,7 @@ export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['b
   if (url === FROM_ENVIRONMENT) return failed('write proxy: env, and list the exceptions in NO_PROXY');
   if (url.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   if (LITERAL_PASSWORD.test(url)) return failed(`never put a password in an address; write \${NAME} in its place`);
-  const expanded = expand(url, sources);
+  const expanded = expandVariables(url, sources);
   if (!expanded.ok) return expanded;
   const variableNames = [...url.matchAll(/\$\{(\w+)\}/g)].map((match) => match[1] ?? '');
   const secretName = variableNames.length === 0 ? 'proxy' : variableNames.join('+');

@@ -1,5 +1,5 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
-import { decodeText, UNDECODED } from './decode-text.js';
+import { decodeText, REPLACEMENT_CHARACTER } from './decode-text.js';
 
 // Reads the files that a user names, with size limits, so that a wrong path cannot exhaust the memory.
 
@@ -54,7 +54,7 @@ export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MA
 export function readTokenText(path: string): string {
   const bytes = readSecretBytes(path);
   const text = decodeText(bytes);
-  return text.includes(UNDECODED) ? bytes.toString('latin1') : text;
+  return text.includes(REPLACEMENT_CHARACTER) ? bytes.toString('latin1') : text;
 }
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import type { Limits, Route, TimeoutKey } from './cluster.js';
 
 // Decides the time-outs of requests. Chats (completion requests) take longer than other requests, so they have rules of their own.
@@ -35,7 +35,9 @@ const buildTimeouts = (timeoutOf: (key: TimeoutKey) => Timeout): Timeouts => ({
 const longer = (first: Timeout, second: Timeout): Timeout => (second.ms > first.ms ? second : first);
 
 /** Returns the time-outs of every request that is not a chat. `memoizePerObject` caches the result for each `limits` object. */
-export const plainTimeouts = oncePer((limits: Limits): Timeouts => buildTimeouts((key) => ({ ms: limits[key], key: `limits.${key}` })));
+export const nonChatTimeouts = memoizePerObject(
+  (limits: Limits): Timeouts => buildTimeouts((key) => ({ ms: limits[key], key: `limits.${key}` })),
+);
 
 /** Returns the time-outs of a step in a user-defined test (spec) that sets its own `timeoutMs`. */
 export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: 'timeoutMs of the spec' }));
@@ -52,7 +54,7 @@ const isDeclared = (limits: Limits, key: TimeoutKey): boolean =>
  * 4. The default for chats.
  */
 function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined): Timeout {
-  const fromLimits = plainTimeouts(limits)[key];
+  const fromLimits = nonChatTimeouts(limits)[key];
   const maxLatencyMs = route?.expect.maxLatencyMs;
   const routeKey = 'routes[].timeoutMs';
   const fromRoute = route?.timeoutMs === undefined ? undefined : { ms: route.timeoutMs, key: routeKey };
@@ -61,7 +63,7 @@ function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined)
   if (fromRoute !== undefined) return fromRoute;
   if (isDeclared(limits, key)) return fromLimits;
   // A default must not end a chat sooner than a longer limit that the file sets.
-  const declaredLimits = TIMEOUT_KEYS.filter((other) => isDeclared(limits, other)).map((other) => plainTimeouts(limits)[other]);
+  const declaredLimits = TIMEOUT_KEYS.filter((other) => isDeclared(limits, other)).map((other) => nonChatTimeouts(limits)[other]);
   return declaredLimits.reduce(longer, { ms: DEFAULT_CHAT_TIMEOUT_MS, key: routeKey });
 }
 

@@ -45,15 +45,15 @@ const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${TYPOGRAPHIC_QUOTES}](.*)[
 export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$1$2$3');
 
 /** Whether typographic quotes enclose a text that contains no others. YAML would treat them as part of the value. */
-export const isInTypedQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
+export const isInTypographicQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
 
 // Error messages. "Typed" in a name is short for typographic.
-export const TYPED_QUOTES = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
+export const TYPOGRAPHIC_QUOTES_MESSAGE = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
 
-export const UNQUOTED_VARIABLE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';
+export const UNQUOTED_VARIABLE_MESSAGE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';
 
-export const TAB = 'indented with a tab: use spaces';
-export const TYPED_DASH = 'a typographic dash or bullet does not begin a list item: write a hyphen (-)';
+export const TAB_INDENT_MESSAGE = 'indented with a tab: use spaces';
+export const TYPOGRAPHIC_DASH_MESSAGE = 'a typographic dash or bullet does not begin a list item: write a hyphen (-)';
 
 interface TypingMistake {
   /** Counted from 1. */
@@ -75,15 +75,15 @@ const WRONG_SEPARATOR = /^\s*\w+\s*[=\uff1a]/;
 /** Finds a common typing mistake that makes a line invalid YAML. */
 export function findTypingMistake(line: string): TypingMistake | undefined {
   if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
-  if (/^ *\t/.test(line)) return { column: 1, message: TAB };
-  if (TYPOGRAPHIC_LIST_MARKER.test(line)) return { column: line.search(/\S/) + 1, message: TYPED_DASH };
+  if (/^ *\t/.test(line)) return { column: 1, message: TAB_INDENT_MESSAGE };
+  if (TYPOGRAPHIC_LIST_MARKER.test(line)) return { column: line.search(/\S/) + 1, message: TYPOGRAPHIC_DASH_MESSAGE };
   if (WRONG_SEPARATOR.test(line))
     return { column: line.search(/[=\uff1a]/) + 1, message: 'write key: value, with a plain colon and a space' };
   const quoteMatch = TYPOGRAPHIC_VALUE_START.exec(line);
-  if (quoteMatch !== null) return { column: quoteMatch.index + quoteMatch[0].length, message: TYPED_QUOTES };
+  if (quoteMatch !== null) return { column: quoteMatch.index + quoteMatch[0].length, message: TYPOGRAPHIC_QUOTES_MESSAGE };
   const withQuotedTextBlanked = line.replace(IN_STRAIGHT_QUOTES, (quoted) => ' '.repeat(quoted.length));
   const variableIndex = withQuotedTextBlanked.search(VARIABLE);
-  if (variableIndex >= 0) return { column: variableIndex + 1, message: UNQUOTED_VARIABLE };
+  if (variableIndex >= 0) return { column: variableIndex + 1, message: UNQUOTED_VARIABLE_MESSAGE };
   const missingSpace = MISSING_SPACE.exec(line);
   return missingSpace === null ? undefined : { column: missingSpace[0].length, message: 'a space is missing after this colon' };
 }

@@ -5,9 +5,9 @@ import type { Secret } from '../model/secret.js';
 import type { ProxySetting } from './cluster.js';
 import { resolveProxy } from './proxy-setting.js';
 import {
-  absolute,
   emptySecretIfUnset,
   type Resolved,
+  resolveFromClusterFolder,
   resolveHttpUrl,
   resolveStoreUrl,
   resolveToken,
@@ -17,19 +17,19 @@ import {
 
 // These schemas validate the single values of a cluster file, and of other files that use the same kinds of value.
 
-export const id = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
-export const text = z.string().min(1, 'must not be empty');
+export const idSchema = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
+export const nonEmptyString = z.string().min(1, 'must not be empty');
 
-export const date = z.iso.date('not a valid date: write YYYY-MM-DD');
+export const isoDateSchema = z.iso.date('not a valid date: write YYYY-MM-DD');
 
-export const model = z
+export const modelNameSchema = z
   .string()
   .refine(
     (value) => parseModel(value) !== undefined,
     'not a model name: write autoselect:ID, rotation:ID, user-provider:ID, user-rotation:ID, user-autoselect:ID (or the same with /) or PROVIDER/MODEL',
   );
 
-export const request = z.string().regex(/^GET \/\S*$/, 'not a valid request: write GET /path');
+export const getRequestSchema = z.string().regex(/^GET \/\S*$/, 'not a valid request: write GET /path');
 
 export const regularExpression = z.string().refine(
   canCompile((value) => new RegExp(value)),
@@ -37,21 +37,23 @@ export const regularExpression = z.string().refine(
 );
 
 /** A JMESPath expression that selects a part of a JSON body. */
-export const projection = z.string().refine(
+export const jmesPathSchema = z.string().refine(
   canCompile((value) => compile(value)),
   'invalid JMESPath expression',
 );
 
 /** One SQL SELECT statement. It uses `refine`, because `regex` would reach the JSON Schema without its `i` flag and reject upper case. */
-export const query = z.string().refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
+export const sqlSelectSchema = z
+  .string()
+  .refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
 
 export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not a valid header name');
 
-export const positive = z.int('must be a whole number').positive('must be greater than 0');
-export const count = z.int('must be a whole number').nonnegative('must not be negative');
+export const positiveInteger = z.int('must be a whole number').positive('must be greater than 0');
+export const nonNegativeInteger = z.int('must be a whole number').nonnegative('must not be negative');
 
 /** An amount of money. */
-export const amount = z.number('must be a number').nonnegative('must not be negative');
+export const moneyAmount = z.number('must be a number').nonnegative('must not be negative');
 
 function canCompile(build: (value: string) => unknown): (value: string) => boolean {
   return (value) => {
@@ -98,7 +100,7 @@ export function externalValueSchemas(sources: ValueSources) {
         z.string(),
         z.strictObject({
           url: z.string().describe('The address of the proxy.'),
-          noProxy: z.array(text).default([]).describe('Hosts, addresses and ranges that are reached directly.'),
+          noProxy: z.array(nonEmptyString).default([]).describe('Hosts, addresses and ranges that are reached directly.'),
         }),
       ])
       .describe(
@@ -108,7 +110,7 @@ export function externalValueSchemas(sources: ValueSources) {
     path: z
       .string()
       .min(1)
-      .transform((value) => absolute(value, sources)),
+      .transform((value) => resolveFromClusterFolder(value, sources)),
   };
 }
 

@@ -30,7 +30,7 @@ export const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${
  * Replaces each `${NAME}` with that environment variable. Error messages name variables, but never their values.
  * Values in the credentials of a URL are percent-encoded, so that a password may contain any character.
  */
-export function expand(text: string, sources: ValueSources): Resolved<string> {
+export function expandVariables(text: string, sources: ValueSources): Resolved<string> {
   if (text.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   const problems: string[] = [];
   const credentialsEnd = /^\w+:\/\/[^/]*@/.exec(text)?.[0].length ?? 0;
@@ -58,7 +58,7 @@ export function resolveToken(
   kind: 'token' | 'password' = 'token',
 ): Resolved<Secret> {
   if (typeof written !== 'string') {
-    const path = absolute(written.file, sources);
+    const path = resolveFromClusterFolder(written.file, sources);
     let text: string;
     try {
       text = sources.readFile(path);
@@ -89,7 +89,7 @@ export function emptySecretIfUnset(written: string | { readonly file: string }, 
     const name = SINGLE_REFERENCE.exec(written)?.[1];
     return name !== undefined && !sources.env[name] ? new Secret(name, '') : undefined;
   }
-  const path = absolute(written.file, sources);
+  const path = resolveFromClusterFolder(written.file, sources);
   try {
     sources.readFile(path);
     return undefined;
@@ -118,7 +118,7 @@ export function resolveStoreUrl(written: string, protocols: readonly string[], k
   if (LITERAL_PASSWORD.test(written)) {
     return { ok: false, problems: [`never put a password in an address; write \${NAME} in its place`] };
   }
-  const expanded = expand(written, sources);
+  const expanded = expandVariables(written, sources);
   if (!expanded.ok) return expanded;
   const url = URL.canParse(expanded.value) ? new URL(expanded.value) : undefined;
   if (url === undefined || !protocols.includes(url.protocol) || url.hostname === '') {
@@ -137,7 +137,7 @@ export function isComposed(url: Secret, { env }: ValueSources): boolean {
 
 /** Resolves and validates an HTTP base URL, and removes its trailing slash. */
 export function resolveHttpUrl(written: string, sources: ValueSources): Resolved<string> {
-  const expanded = expand(written, sources);
+  const expanded = expandVariables(written, sources);
   if (!expanded.ok) return expanded;
   const url = URL.canParse(expanded.value) ? new URL(expanded.value) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
@@ -151,4 +151,5 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
 }
 
 /** Resolves a path against the folder of the cluster file. */
-export const absolute = (path: string, sources: ValueSources): string => (isAbsolute(path) ? path : resolve(sources.folder, path));
+export const resolveFromClusterFolder = (path: string, sources: ValueSources): string =>
+  isAbsolute(path) ? path : resolve(sources.folder, path);

@@ -1,7 +1,15 @@
 import { type Document, isMap, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
-import { UNDECODED } from './decode-text.js';
+import { REPLACEMENT_CHARACTER } from './decode-text.js';
 import type { Problem } from './problem.js';
-import { asPlainYaml, findTypingMistake, isInTypedQuotes, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typing-mistakes.js';
+import {
+  asPlainYaml,
+  findTypingMistake,
+  isInTypographicQuotes,
+  TAB_INDENT_MESSAGE,
+  TYPOGRAPHIC_DASH_MESSAGE,
+  TYPOGRAPHIC_QUOTES_MESSAGE,
+  UNQUOTED_VARIABLE_MESSAGE,
+} from './typing-mistakes.js';
 import { expandedSizeProblem, yamlLimitProblem } from './yaml-limits.js';
 import { type Path, YamlTree } from './yaml-tree.js';
 
@@ -30,7 +38,7 @@ export interface YamlSource {
 /** Our messages for the error codes of the YAML library. Its own messages quote the text, which may contain secrets. */
 const MESSAGES: Readonly<Record<string, string>> = {
   DUPLICATE_KEY: 'duplicate key: remove one of the two',
-  TAB_AS_INDENT: TAB,
+  TAB_AS_INDENT: TAB_INDENT_MESSAGE,
   BAD_INDENT: 'wrong indentation: align this line with the others of its block',
   MULTILINE_IMPLICIT_KEY: 'a colon or the space after it is missing: write key: value',
   MISSING_CHAR: 'a closing quote, bracket or comma is missing here',
@@ -74,16 +82,16 @@ function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (o
   visit(document, {
     // YAML reads `{{name}}` as a map whose key is a map.
     Map(_key, { items, range }) {
-      if (items.some(({ key }) => isMap(key))) report(range?.[0] ?? 0, UNQUOTED_VARIABLE);
+      if (items.some(({ key }) => isMap(key))) report(range?.[0] ?? 0, UNQUOTED_VARIABLE_MESSAGE);
     },
     Scalar(_key, { type, value, range }, parents) {
       const [start = 0, end = 0] = range ?? [];
-      if (text.slice(start, end).includes(UNDECODED)) return report(text.indexOf(UNDECODED, start), OTHER_ENCODING);
+      if (text.slice(start, end).includes(REPLACEMENT_CHARACTER)) return report(text.indexOf(REPLACEMENT_CHARACTER, start), OTHER_ENCODING);
       const pair = parents.at(-1);
       const isReason = isPair(pair) && isScalar(pair.key) && pair.key.value === 'reason';
       if (type !== 'PLAIN' || typeof value !== 'string' || isReason) return;
-      if (isInTypedQuotes(value)) report(start, TYPED_QUOTES);
-      else if (findTypingMistake(value)?.message === TYPED_DASH) report(start, TYPED_DASH);
+      if (isInTypographicQuotes(value)) report(start, TYPOGRAPHIC_QUOTES_MESSAGE);
+      else if (findTypingMistake(value)?.message === TYPOGRAPHIC_DASH_MESSAGE) report(start, TYPOGRAPHIC_DASH_MESSAGE);
     },
   });
   return problems;
@@ -143,7 +151,7 @@ export function readYaml(written: string): YamlSource {
     for (const { range } of tree.aliasesWithoutAnchor) problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
   }
 
-  const hasUnquotedVariable = mistakes.some(({ message }) => message === UNQUOTED_VARIABLE);
+  const hasUnquotedVariable = mistakes.some(({ message }) => message === UNQUOTED_VARIABLE_MESSAGE);
   const isConvertible = !hasSyntaxError && tree.aliasesWithoutAnchor.length === 0 && !hasUnquotedVariable;
   // -1 turns off the library's alias limit, which would refuse an anchor that is used 100 times. The size is already checked above.
   const converted = isConvertible ? tryConvert(() => document.toJS({ maxAliasCount: -1 })) : undefined;

@@ -1,5 +1,5 @@
-import { Ended } from '../checks/core/judging.js';
-import { notSent } from '../checks/core/not-sent.js';
+import { TestCaseEnded } from '../checks/core/judging.js';
+import { notSentPlaceholder } from '../checks/core/not-sent.js';
 import { type Response, responseOf } from '../checks/core/responses.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
@@ -17,11 +17,11 @@ export type Settled = ({ readonly kind: 'answered' } & Response) | { readonly ki
  */
 export function settle(seen: Seen, request: ProbeRequest): Settled {
   try {
-    const observation = seen.get(request.key) ?? notSent(request);
+    const observation = seen.get(request.key) ?? notSentPlaceholder(request);
     return { kind: 'answered', ...responseOf(request, observation) };
   } catch (error) {
     // `responseOf` throws `TestCaseEnded` if the observation holds no HTTP response.
-    if (error instanceof Ended) return { kind: 'verdict', verdict: error.verdict };
+    if (error instanceof TestCaseEnded) return { kind: 'verdict', verdict: error.verdict };
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import type { ErrorClass, HttpResponse, Outcome } from '../model/observation.js'
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
-import { meaningOf } from './meaning.js';
+import { classifyChatResponse } from './meaning.js';
 import { isMadeByGateway } from './node-grammar.js';
 import { responseMessageOf } from './response-message.js';
 import { STORE_ERROR } from './store-errors.js';
@@ -49,7 +49,7 @@ export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author 
   if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
   // `classifyChatResponse` classifies the response to a chat.
-  const { code, reachedProvider, detail } = meaningOf(responseView(http));
+  const { code, reachedProvider, detail } = classifyChatResponse(responseView(http));
   const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);
   return reachedProvider && reportsProviderResult ? 'provider' : 'node';
 }

@@ -69,7 +69,7 @@ export function candidateChatTargets(
  * /models, because on other paths the node checks the user's account tier, and that code is broken.
  * Measured on 0.99.87; docs/internals/aisbf 1.4, 12.B 2.
  */
-export const userProbe = (username: string): { readonly path: string; readonly accepted: number } => ({
+export const userAccessProbe = (username: string): { readonly path: string; readonly accepted: number } => ({
   path: `/api/u/${encodeURIComponent(username)}/none/models`,
   accepted: 400,
 });

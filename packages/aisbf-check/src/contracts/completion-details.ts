@@ -3,7 +3,7 @@ import { parseJson } from '../model/json-text.js';
 import type { HttpResponse } from '../model/observation.js';
 import { responseView } from './http-response.js';
 import { chunkSchema } from './schemas.js';
-import { isUseful } from './useful-completion.js';
+import { hasUsefulContent } from './useful-completion.js';
 
 export interface ToolCall {
   readonly name: string;
@@ -78,7 +78,7 @@ function firstTokenMs(events: readonly unknown[], { arrivalsMs = [] }: HttpRespo
   const firstContentIndex = events.findIndex((event) => {
     const delta = chunkSchema.safeParse(event).data?.choices[0]?.delta ?? {};
     // Only the delta counts here, so no finish reason and no usage are passed.
-    return isUseful(delta, undefined, undefined);
+    return hasUsefulContent(delta, undefined, undefined);
   });
   return arrivalsMs[firstContentIndex] ?? arrivalsMs.at(-1);
 }

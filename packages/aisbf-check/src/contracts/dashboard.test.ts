@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jsonView } from '../../testing/contracts/recordings.js';
-import { hasReloadedConfig, loginMeaning, saveMeaning, sessionMeaning } from './dashboard.js';
+import { classifyLoginResponse, classifySaveResponse, classifySessionResponse, hasReloadedConfig } from './dashboard.js';
 
 /* These responses come from release 0.99.87, which builds its redirects from its own socket address. */
 const NODE = 'http://127.0.0.1:43403';
@@ -15,22 +15,22 @@ describe('a login', () => {
     ['was refused', `${NODE}/dashboard/login?error=Invalid%20username%20or%20password`, 'refused'],
     ['went elsewhere', 'https://sso.example/', 'unknown'],
   ] as const)('%s', (_, location, meaning) => {
-    expect(loginMeaning(...moved(location))).toBe(meaning);
+    expect(classifyLoginResponse(...moved(location))).toBe(meaning);
   });
 
   it('is inconclusive with another status, or without a Location header', () => {
-    expect(loginMeaning({ status: 200 }, `${NODE}/dashboard`)).toBe('unknown');
-    expect(loginMeaning({ status: 303 }, undefined)).toBe('unknown');
+    expect(classifyLoginResponse({ status: 200 }, `${NODE}/dashboard`)).toBe('unknown');
+    expect(classifyLoginResponse({ status: 303 }, undefined)).toBe('unknown');
   });
 });
 
 describe('a session', () => {
   it('is accepted if the statistics are returned', () => {
-    expect(sessionMeaning(jsonView(200, stats), undefined)).toBe('honoured');
+    expect(classifySessionResponse(jsonView(200, stats), undefined)).toBe('honoured');
   });
 
   it('is rejected if the response redirects to the login', () => {
-    expect(sessionMeaning(...moved(`${NODE}/dashboard/login`))).toBe('refused');
+    expect(classifySessionResponse(...moved(`${NODE}/dashboard/login`))).toBe('refused');
   });
 
   it.each([
@@ -38,7 +38,7 @@ describe('a session', () => {
     ['something else', jsonView(200, { enabled: true })],
     ['an error', jsonView(500, stats)],
   ] as const)('is not told by %s', (_, view) => {
-    expect(sessionMeaning(view, undefined)).toBe('unknown');
+    expect(classifySessionResponse(view, undefined)).toBe('unknown');
   });
 });
 
@@ -53,7 +53,7 @@ describe('the responses to a save and to a reload', () => {
     [json(200, { ok: true }), 'unknown'],
     [{ status: 200, contentType: 'text/html', body: '<html>' }, 'unknown'],
   ] as const)('%j means %s', (response, meaning) => {
-    expect(saveMeaning(response)).toBe(meaning);
+    expect(classifySaveResponse(response)).toBe(meaning);
   });
 
   it.each([

@@ -44,7 +44,7 @@ function parseLocation(location: string | undefined): URL | undefined {
 }
 
 /** Interprets the response to a login. Both success and failure return 303, so only the redirect target shows the result. */
-export function loginMeaning(response: Pick<ResponseView, 'status'>, location: string | undefined): LoginMeaning {
+export function classifyLoginResponse(response: Pick<ResponseView, 'status'>, location: string | undefined): LoginMeaning {
   const page = parseLocation(location);
   const redirectsToDashboard = response.status === 303 && page?.pathname.startsWith('/dashboard') === true;
   if (page === undefined || !redirectsToDashboard) return 'unknown';
@@ -54,12 +54,12 @@ export function loginMeaning(response: Pick<ResponseView, 'status'>, location: s
 export type LockMeaning = 'refused' | 'locked' | 'unknown';
 
 /** Returns whether a login failed because of wrong credentials or a lockout, and the origin that the node redirects to. */
-export function lockMeaning(
+export function classifyFailedLogin(
   response: Pick<ResponseView, 'status'>,
   location: string | undefined,
 ): { readonly meaning: LockMeaning; readonly origin: string | undefined } {
   const page = parseLocation(location);
-  if (page === undefined || loginMeaning(response, location) !== 'refused') return { meaning: 'unknown', origin: undefined };
+  if (page === undefined || classifyLoginResponse(response, location) !== 'refused') return { meaning: 'unknown', origin: undefined };
   const error = page.searchParams.get('error') ?? '';
   if (error.startsWith('Too many failed attempts')) return { meaning: 'locked', origin: page.origin };
   return { meaning: error.startsWith('Invalid username') ? 'refused' : 'unknown', origin: page.origin };
@@ -81,7 +81,7 @@ export function loginRedirectUrl({ status }: Pick<ResponseView, 'status'>, locat
 const cacheStatsSchema = z.looseObject({ enabled: z.boolean(), backend: z.string() });
 
 /** Returns whether the node accepted the session, given its response to the `probe` page. */
-export function sessionMeaning(response: ResponseView, location: string | undefined): SessionMeaning {
+export function classifySessionResponse(response: ResponseView, location: string | undefined): SessionMeaning {
   if (response.status === 200) return cacheStatsSchema.safeParse(response.json).success ? 'honoured' : 'unknown';
   return response.status === 303 && parseLocation(location)?.pathname === releasedDashboard.login.path ? 'refused' : 'unknown';
 }
@@ -89,7 +89,7 @@ export function sessionMeaning(response: ResponseView, location: string | undefi
 const saveResultSchema = z.looseObject({ success: z.boolean() });
 
 /** Returns whether the node reports that it saved or deleted a rotation. */
-export function saveMeaning(response: ResponseView): 'done' | 'refused' | 'unknown' {
+export function classifySaveResponse(response: ResponseView): 'done' | 'refused' | 'unknown' {
   const { data } = saveResultSchema.safeParse(response.json);
   if (data === undefined) return 'unknown';
   return response.status === 200 && data.success ? 'done' : 'refused';

@@ -2,7 +2,7 @@ import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { AS_DESIGNED } from './quirks.js';
 import type { ContractId } from './registry.js';
 import { rootSchema } from './schemas.js';
-import { isBefore, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
+import { isOlderVersion, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
 // Detects which contract (expected behaviour) applies to a cluster: that of an AISBF release, or `playbook`, which is AISBF as its playbook
 // describes it. An endpoint is "open" if it needs no token. On a released node with authentication, `/health` needs one.
@@ -58,13 +58,13 @@ export function decideContract(observed: readonly NodeTraits[]): Decision {
   const openHealthCount = countOpenHealth(observed);
   const isHealthMostlyOpen = isMajority(openHealthCount, total);
   // If most nodes have an open `/health`, a version from 2.0.0 on belongs to other software.
-  const mayBeAisbf = (version: string): boolean => !isHealthMostlyOpen || isBefore(version, '2.0.0');
+  const mayBeAisbf = (version: string): boolean => !isHealthMostlyOpen || isOlderVersion(version, '2.0.0');
   const releases = versions.filter(({ version }) => releaseOf(version) !== undefined && mayBeAisbf(version));
   const [mostFrequent] = releases;
   const release = mostFrequent === undefined ? undefined : releaseOf(mostFrequent.version);
   if (release !== undefined && isMajority(sumNodes(releases), sumNodes(versions))) {
     const openHealth = isHealthIntercepted(observed);
-    const newerNote = isBefore(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
+    const newerNote = isOlderVersion(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
     const openHealthNote = isHealthMostlyOpen ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';
     return {
       contract: 'aisbf-0.99',

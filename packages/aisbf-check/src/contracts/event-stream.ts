@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { parseJson } from '../model/json-text.js';
 import { chunkSchema } from './schemas.js';
-import { isUseful, textOf } from './useful-completion.js';
+import { hasUsefulContent, textOf } from './useful-completion.js';
 
 /**
  * A streamed completion, reassembled from its chunks. A complete stream ends with a chunk that has a `finish_reason`, and then the line
@@ -85,7 +85,7 @@ function applyDataLine(view: StreamView, data: string): StreamView {
     closed: view.closed || hasFinishReason,
     wentOn: view.wentOn || view.terminated || continuesAfterFinish,
     ids: isNewId ? [...view.ids, id] : view.ids,
-    isUseful: view.isUseful || (!isBanner && isUseful(choice?.delta ?? {}, choice?.finish_reason, chunk.data.usage)),
+    isUseful: view.isUseful || (!isBanner && hasUsefulContent(choice?.delta ?? {}, choice?.finish_reason, chunk.data.usage)),
     chunks: view.chunks + 1,
     text: view.text + content,
     finished: view.finished || hasFinishReason,

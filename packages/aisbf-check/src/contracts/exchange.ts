@@ -2,7 +2,7 @@ import type { ErrorClass, HttpResponse, Observation } from '../model/observation
 import { type Component, pathOf } from '../model/path.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { httpResponseOf } from './http-response.js';
-import { type ResponseReading, readResponse } from './reading.js';
+import { interpretResponse, type ResponseReading } from './reading.js';
 
 /** One request with its response, its timing and the components that it passed through. */
 export interface Exchange<Request extends ProbeRequest = HttpRequest> {
@@ -22,9 +22,9 @@ export interface Exchange<Request extends ProbeRequest = HttpRequest> {
 }
 
 /** An exchange that has an HTTP response. */
-export type Responded<Request extends ProbeRequest = HttpRequest> = Exchange<Request> & { readonly http: HttpResponse };
+export type ExchangeWithResponse<Request extends ProbeRequest = HttpRequest> = Exchange<Request> & { readonly http: HttpResponse };
 
-export const hasResponse = <Request extends ProbeRequest>(exchange: Exchange<Request>): exchange is Responded<Request> =>
+export const hasResponse = <Request extends ProbeRequest>(exchange: Exchange<Request>): exchange is ExchangeWithResponse<Request> =>
   exchange.http !== undefined;
 
 /** Builds an exchange from an observation, which is a request and its outcome as the run record stores them. */
@@ -39,7 +39,7 @@ export function exchangeOf<Request extends ProbeRequest>(request: Request, obser
     toMs: atMs + durationMs,
     tookMs: durationMs,
     path: pathOf(request, http),
-    reading: readResponse(request, outcome),
+    reading: interpretResponse(request, outcome),
   };
 }
 

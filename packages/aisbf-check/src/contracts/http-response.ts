@@ -1,6 +1,6 @@
 import { isNestedTooDeeply, MAX_JSON_LEVELS, parseJson } from '../model/json-text.js';
 import type { HttpResponse, Observation } from '../model/observation.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import type { ResponseView } from './response-view.js';
 
 // Helpers for reading the HTTP responses that a run has recorded.
@@ -16,15 +16,15 @@ function tryParseBody(text: string): { readonly json?: unknown } {
 }
 
 /** Whether a content type allows JSON: `application/json`, `application/problem+json`, or no content type at all. */
-export const maybeJson = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
+export const mayBeJsonContentType = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
 
 /**
  * Returns a response with its body parsed as JSON. A body that is incomplete or has another content type is not parsed, even if it looks
  * like JSON. `memoizePerObject` caches the result for each response.
  */
-export const responseView: (response: HttpResponse) => ResponseView = oncePer(({ status, headers, body, incomplete }) => {
+export const responseView: (response: HttpResponse) => ResponseView = memoizePerObject(({ status, headers, body, incomplete }) => {
   const contentType = headers['content-type'] ?? '';
-  const shouldParse = incomplete !== true && maybeJson(contentType);
+  const shouldParse = incomplete !== true && mayBeJsonContentType(contentType);
   return { status, contentType, body, ...(shouldParse ? tryParseBody(body) : {}) };
 });
 
@@ -37,7 +37,7 @@ export function describeResponseBody(response: HttpResponse): string {
   const encoding = headers['content-encoding'];
   const words = [headers['content-type'] ?? 'no content type', ...(encoding === undefined ? [] : [`encoded as ${encoding}`])];
   const size = body === '' ? 'empty' : `${bodyBytes(response)} bytes`;
-  const isDeep = maybeJson(headers['content-type'] ?? '') && isNestedTooDeeply(body);
+  const isDeep = mayBeJsonContentType(headers['content-type'] ?? '') && isNestedTooDeeply(body);
   const levels = isDeep ? [`nested deeper than ${MAX_JSON_LEVELS} levels`] : [];
   return [...words, size, ...levels, ...(incomplete === true ? ['incomplete'] : [])].join(', ');
 }

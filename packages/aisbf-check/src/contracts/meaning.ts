@@ -1,6 +1,6 @@
 import { omitUndefined } from '../model/omit-undefined.js';
-import { oncePer } from '../model/once.js';
-import { shortened } from '../model/shortened.js';
+import { memoizePerObject } from '../model/once.js';
+import { shortenInMiddle } from '../model/shortened.js';
 import type { ChatMeaning, ResponseView } from './contract.js';
 import { meaningOfDetail } from './error-texts.js';
 import { readStream } from './event-stream.js';
@@ -16,7 +16,7 @@ import {
   validationErrorSchema,
 } from './schemas.js';
 import { failedOver, servedBy } from './served-by.js';
-import { isUseful, textOf } from './useful-completion.js';
+import { hasUsefulContent, textOf } from './useful-completion.js';
 
 // Classifies the response to a chat request. The result is its "meaning" (`ChatMeaning`). In the codes, "upstream" is the provider, and
 // `garbage` is a response that fits no expected format. A rotation is a route that tries several providers, its members, in turn.
@@ -47,14 +47,14 @@ const completion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): 
       });
 
 /** Interprets a response that has one of AISBF's formats. The result is cached, because many test cases read the same response. */
-const meaningOfKnownFormat = oncePer((response: ResponseView): ChatMeaning | undefined =>
+const meaningOfKnownFormat = memoizePerObject((response: ResponseView): ChatMeaning | undefined =>
   response.contentType.startsWith('text/event-stream')
-    ? meaningOfStream(response)
+    ? classifyStreamResponse(response)
     : (meaningOfCompletion(response) ?? meaningOfMiddleware(response) ?? meaningOfRoute(response)),
 );
 
 /** Classifies the response to a chat: whether it completed, why it failed, and whether a provider was called (docs/internals/aisbf 1.6, 1.7, D4, D5). */
-export const meaningOf = (response: ResponseView, sent?: ChatRouting): ChatMeaning =>
+export const classifyChatResponse = (response: ResponseView, sent?: ChatRouting): ChatMeaning =>
   meaningOfKnownFormat(response) ?? meaningOfUnknownFormat(response, sent);
 
 /** Interprets a completion, or a failure that AISBF formats as a completion. */
@@ -84,7 +84,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   const provider = servedBy(response.json);
   const { id, choices, usage } = chat.data;
   const total = usage?.total_tokens;
-  const hasUsefulChoice = choices.some((choice) => isUseful(choice.message, choice.finish_reason, usage));
+  const hasUsefulChoice = choices.some((choice) => hasUsefulContent(choice.message, choice.finish_reason, usage));
   return completion(hasUsefulChoice, {
     ...(id && { completionId: id }),
     text: textOf(choices[0]?.message.content),
@@ -158,7 +158,7 @@ function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | unde
  * Classifies a streamed response.
  * @param mayEndEarly true if this AISBF release drops the end of this provider's streams, so that a stream without an end counts as complete
  */
-export function meaningOfStream(response: ResponseView, mayEndEarly = false): ChatMeaning {
+export function classifyStreamResponse(response: ResponseView, mayEndEarly = false): ChatMeaning {
   const stream = readStream(response.body);
   const fields = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
   if (stream.error !== undefined) {
@@ -184,4 +184,4 @@ export function meaningOfStream(response: ResponseView, mayEndEarly = false): Ch
   });
 }
 
-const firstLine = (text: string): string => shortened(text.split('\n', 1)[0] ?? '', MAX_DETAIL_LENGTH);
+const firstLine = (text: string): string => shortenInMiddle(text.split('\n', 1)[0] ?? '', MAX_DETAIL_LENGTH);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { HttpRequest, ProbeRequest, SqlRequest } from '../model/probe-request.js';
 import { areInterceptedByGateway, exchangeOf, httpExchanges } from './exchange.js';
-import { readResponse } from './reading.js';
+import { interpretResponse } from './reading.js';
 
 const base = { key: 'key', effect: 'read', factors: {} } as const;
 const get: HttpRequest = { ...base, kind: 'http', to: { kind: 'node', id: 'n1' }, bearer: { kind: 'none' }, method: 'GET', path: '/' };
@@ -37,23 +37,23 @@ describe('the author and content of a response', () => {
     ['driver', { kind: 'unanswered', class: 'reset', message: 'ECONNRESET' }, { status: undefined, words: 'ECONNRESET' }],
   ] as const)('%s, directly and through the balancer alike (%#)', (author, outcome, says) => {
     for (const request of [chat, balanced(chat)])
-      expect(readResponse(request, outcome)).toMatchObject({ author, isFromGateway: false, ...says });
+      expect(interpretResponse(request, outcome)).toMatchObject({ author, isFromGateway: false, ...says });
   });
 
   it.each([200, 502])('attributes an HTML page with status %i to the gateway at that address', (status) => {
-    expect(readResponse(chat, page(status))).toMatchObject({ author: 'proxy', isFromGateway: true, words: `Error ${status}` });
-    expect(readResponse(balanced(chat), page(status)).author).toBe('balancer');
+    expect(interpretResponse(chat, page(status))).toMatchObject({ author: 'proxy', isFromGateway: true, words: `Error ${status}` });
+    expect(interpretResponse(balanced(chat), page(status)).author).toBe('balancer');
   });
 
   it('attributes only chats to a provider, and no dashboard page to anyone', () => {
-    expect(readResponse(get, json(500, { detail: 'Error code: 429' })).author).toBe('node');
-    expect(readResponse({ ...get, path: '/dashboard' }, page(200)).author).toBe('unknown');
+    expect(interpretResponse(get, json(500, { detail: 'Error code: 429' })).author).toBe('node');
+    expect(interpretResponse({ ...get, path: '/dashboard' }, page(200)).author).toBe('unknown');
   });
 
   it('attributes an error reply to the store, and a missing reply to the driver', () => {
     const error = { kind: 'unanswered', class: 'store-tls', message: 'insecure transport' } as const;
-    expect(readResponse(sql, { ...error, errorNumber: 3159 })).toMatchObject({ author: 'store', errorNumber: 3159 });
-    expect(readResponse(sql, { ...error, class: 'store-timeout' }).author).toBe('driver');
+    expect(interpretResponse(sql, { ...error, errorNumber: 3159 })).toMatchObject({ author: 'store', errorNumber: 3159 });
+    expect(interpretResponse(sql, { ...error, class: 'store-timeout' }).author).toBe('driver');
   });
 });
 

@@ -4,7 +4,7 @@ import type { Refusal } from '../model/refusal.js';
 import { type Author, authorOfFailure, authorOfHttp, isFromGateway } from './author.js';
 import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
-import { meaningOf, meaningOfStream } from './meaning.js';
+import { classifyChatResponse, classifyStreamResponse } from './meaning.js';
 import { refusalOf } from './refusals.js';
 import { responseMessageOf } from './response-message.js';
 import { mysqlErrorNumberIn } from './store-errors.js';
@@ -71,7 +71,7 @@ class HttpReading implements ResponseReading {
     // Some releases drop the end of a provider's streams. That is tolerated only if the HTTP body itself arrived in full.
     const mayEndEarly = chat?.mayEndEarly === true && this.#http.incomplete !== true;
     const isStream = response.contentType.startsWith('text/event-stream');
-    return mayEndEarly && isStream ? meaningOfStream(response, mayEndEarly) : meaningOf(response);
+    return mayEndEarly && isStream ? classifyStreamResponse(response, mayEndEarly) : classifyChatResponse(response);
   }
 }
 
@@ -88,7 +88,7 @@ const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): R
 });
 
 /** Interprets a response from a node, the balancer or a store (MySQL or Redis). Runner, checks and diagnosis all use this, so that they agree. */
-export function readResponse(request: ProbeRequest, outcome: Outcome): ResponseReading {
+export function interpretResponse(request: ProbeRequest, outcome: Outcome): ResponseReading {
   // A `withheld` request was never sent, and an `unanswered` one failed. The author `driver` is our own client.
   if (outcome.kind === 'withheld') return readingWithoutHttp('driver', outcome.detail);
   if (outcome.kind === 'unanswered') return readingWithoutHttp(authorOfFailure(outcome), outcome.message, outcome.errorNumber);

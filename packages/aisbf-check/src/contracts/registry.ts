@@ -1,20 +1,20 @@
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { releasedAccess } from './access.js';
 import { cacheKey } from './cache-key.js';
-import { candidateChatTargets, chatPath, chatTarget, mcpPath, userProbe } from './chat-target.js';
+import { candidateChatTargets, chatPath, chatTarget, mcpPath, userAccessProbe } from './chat-target.js';
 import type { Contract, ModelRef } from './contract.js';
 import { releasedDashboard } from './dashboard.js';
 import { playbookEndpoints, releasedEndpoints } from './endpoints.js';
 import { streamDefects } from './event-stream.js';
 import { playbookColumns, playbookInventory, releasedColumns, releasedInventory } from './inventory.js';
 import { autoselectsOf, modelIdsOf, providersOf, rotationsOf } from './listings.js';
-import { meaningOf } from './meaning.js';
+import { classifyChatResponse } from './meaning.js';
 import { parseModel } from './model-grammar.js';
 import { isHarmedByStreams, mayEndStreamsEarly } from './provider-types.js';
 import { AS_DESIGNED, HEALTH_OPEN, quirksOf } from './quirks.js';
 import { refusalOf } from './refusals.js';
 import { chatSchema, judgedSchemas } from './schemas.js';
-import { isBefore, NEWEST_RELEASE } from './supported-releases.js';
+import { isOlderVersion, NEWEST_RELEASE } from './supported-releases.js';
 
 export type ContractId = Contract['id'];
 
@@ -30,7 +30,7 @@ export interface Variant {
  */
 export function contractFor(id: ContractId, release?: string, { openHealth = false }: Variant = {}): Contract {
   const effectiveRelease = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
-  const isNewerThanKnown = isBefore(NEWEST_RELEASE, effectiveRelease);
+  const isNewerThanKnown = isOlderVersion(NEWEST_RELEASE, effectiveRelease);
   const isHealthOpen = id === 'playbook' || openHealth;
   const quirks: Contract['quirks'] = new Set([
     ...quirksOf(effectiveRelease),
@@ -48,7 +48,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     // The two sets of endpoints differ only in whether `/health` needs a token.
     endpoints: isHealthOpen ? playbookEndpoints : releasedEndpoints,
     tokenProbe: isHealthOpen ? 'version' : 'health',
-    userProbe,
+    userProbe: userAccessProbe,
     access: releasedAccess,
     dashboard: releasedDashboard,
     chatPath,
@@ -60,7 +60,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     chatSchema,
     schemas: judgedSchemas,
     refusalOf,
-    meaningOf,
+    meaningOf: classifyChatResponse,
     cacheKey,
     defaultCachePrefix: 'aisbf:',
     defaultResponsePrefix: 'aisbf:response:',

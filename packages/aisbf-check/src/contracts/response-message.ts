@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { HttpResponse } from '../model/observation.js';
-import { shortened } from '../model/shortened.js';
+import { shortenInMiddle } from '../model/shortened.js';
 import { responseView } from './http-response.js';
 
 /** A long message keeps this many characters of its beginning and of its end. The middle is left out. */
@@ -22,5 +22,5 @@ export function responseMessageOf(http: HttpResponse): string {
   const bodyWithoutTags = (): string => http.body.slice(0, MAX_READ_LENGTH).replace(/<[^<>]*>/g, ' ');
   const text = title ?? jsonError.safeParse(responseView(http).json).data ?? bodyWithoutTags();
   const line = text.slice(0, MAX_READ_LENGTH).replace(/\s+/g, ' ').trim();
-  return shortened(line, HEAD_LENGTH + TAIL_LENGTH, HEAD_LENGTH);
+  return shortenInMiddle(line, HEAD_LENGTH + TAIL_LENGTH, HEAD_LENGTH);
 }

@@ -19,10 +19,11 @@ export const WITHOUT_VERSION = 'without /version';
 export const releaseOf = (version: string): string | undefined => (/^v?\d+\.\d+/.test(version) ? coerce(version)?.version : undefined);
 
 /** Whether `version` is older than `other`. It is false if either is not a valid version. */
-export function isBefore(version: string, other: string): boolean {
+export function isOlderVersion(version: string, other: string): boolean {
   const [release, otherRelease] = [releaseOf(version), releaseOf(other)];
   return release !== undefined && otherRelease !== undefined && lt(release, otherRelease);
 }
 
 /** Whether the response to `GET /version` shows that the node lacks this endpoint: a 404 in the node's own format, not a proxy's. */
-export const lacksVersion = ({ status, json }: ResponseView): boolean => status === 404 && errorDetailSchema.safeParse(json).success;
+export const lacksVersionEndpoint = ({ status, json }: ResponseView): boolean =>
+  status === 404 && errorDetailSchema.safeParse(json).success;

@@ -41,7 +41,7 @@ const spentTokensOnThinking = (usage: Usage | null | undefined): boolean =>
   (usage?.completion_tokens ?? 0) >= MAX_TOKENS || reasoningUsage.safeParse(usage).success;
 
 /** A completion is useful if it has text, a tool call, or a stated reason for having neither. A stream is useful if one of its chunks is. */
-export function isUseful(message: Message, finishReason: string | null | undefined, usage: Usage | null | undefined): boolean {
+export function hasUsefulContent(message: Message, finishReason: string | null | undefined, usage: Usage | null | undefined): boolean {
   return (
     textOf(message.content).trim() !== '' ||
     hasPartsBesideText(message.content) ||

@@ -1,5 +1,5 @@
 import type { Check } from '../checks/core/check.js';
-import { failed, providersOf } from '../judge/result-queries.js';
+import { isFailedCase, providersOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
@@ -8,7 +8,7 @@ import { isProviderCode } from './facts/controls.js';
 import { neededStores } from './facts/needed-stores.js';
 import { CASE_COMPARISON_OPTIONS } from './locate/cases/attribution.js';
 import { observationsOf } from './locate/cases/observations.js';
-import { attributionsOf, remainderOf } from './locate/cases/remainder.js';
+import { attributionsOf, unexplainedCasesOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 
@@ -52,14 +52,14 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
   const view = withoutSpecs(run);
   // `unexplainedCasesOf` returns the unexplained test cases of each check that has an unexplained failure.
   const noneExplained = new Set<CaseId>();
-  if (remainderOf(view, noneExplained).length === 0) return [];
+  if (unexplainedCasesOf(view, noneExplained).length === 0) return [];
   // The diagnosis rules explain the failures with a known pattern. A statistical comparison attributes the others to a cause.
   const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
   const attributions = attributionsOf(view, explained);
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
   const failedProviders = new Set(
-    view.cells.filter((testCase) => failed(testCase) && isProviderCode(testCase.verdict.code)).flatMap(providersOf),
+    view.cells.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.verdict.code)).flatMap(providersOf),
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
   /** Returns the number of requests that a repeat takes, or undefined if the test case must not be repeated. */
@@ -74,7 +74,7 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
     const mayChat = allow.includes('spends') && !providersOf(judged).some((provider) => failedProviders.has(provider));
     return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
-  const samples = observationsOf(remainderOf(view, explained), (testCase) => neededStores(view, testCase));
+  const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
   const candidates = samples.flatMap(({ cell: testCase, observation }) => {
     const price = priceOf(testCase);
     return price === undefined || price > maxRequests ? [] : [{ id: testCase.id, price, observation }];

@@ -1,26 +1,26 @@
 import { isEqual, once, partition } from 'es-toolkit';
-import { casesNamed, didNotPass, unique } from '../judge/result-queries.js';
+import { casesWithIds, didNotPass, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
-import { gapsIn, isNarrowed } from '../record/gaps.js';
-import { decisiveRequest } from './describe/decisive-request.js';
+import { isFilteredOrShard, missingShardsIn } from '../record/gaps.js';
+import { decisiveRequestCommand } from './describe/decisive-request.js';
 import { evidenceOf } from './describe/evidence.js';
-import { failedRequest } from './describe/failed-request.js';
+import { failedRequestCommand } from './describe/failed-request.js';
 import { observedSymptom } from './describe/observed-symptom.js';
 import { withQuotedError } from './describe/quoted-error.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
-import { withPattern } from './facts/failure-patterns.js';
+import { withFailurePattern } from './facts/failure-patterns.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
 import { attributionsOf } from './locate/cases/remainder.js';
 import { mustHaveResult, withSeverityOfRoutes } from './policy/declared-routes.js';
 import { applyWaivers } from './policy/waivers.js';
-import { withAspects } from './resolve/aspects.js';
-import { claimsAcross } from './resolve/claims-across.js';
+import { withCasesBlockedByChats } from './resolve/aspects.js';
+import { claimsAcrossVantages } from './resolve/claims-across.js';
 import { locatedClaims } from './resolve/located-claims.js';
 import { missingResults } from './resolve/missing-results.js';
 import { resolveClaims } from './resolve/resolve.js';
@@ -41,7 +41,7 @@ import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 /** Completes a claim to a finding: adds its failure counts, its checks, and the command to run next. */
 function findingOf(view: RunView, claim: Claim): Finding {
   const { facts: _facts, ...finding } = claim.finding;
-  const next = once(() => finding.next ?? failedRequest(view, claim) ?? decisiveRequest(view, claim));
+  const next = once(() => finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
   return {
     ...finding,
     symptom: observedSymptom(view, claim),
@@ -50,7 +50,7 @@ function findingOf(view: RunView, claim: Claim): Finding {
       return next();
     },
     evidence: evidenceOf(view, claim),
-    checks: unique(casesNamed(view, claim.explains).map((testCase) => testCase.cell.check)),
+    checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
     waived: null,
   };
 }
@@ -60,8 +60,8 @@ const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(c
 /** Collects the claims of these rules. A run from several machines is diagnosed for each machine (vantage point), and the claims are combined. */
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
   const claimsFrom = (vantage: RunView): readonly Claim[] =>
-    rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withAspects(vantage, claim));
-  return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
+    rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withCasesBlockedByChats(vantage, claim));
+  return view.vantages === undefined ? claimsFrom(view) : claimsAcrossVantages(view.vantages, claimsFrom);
 }
 
 /**
@@ -110,7 +110,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
 function excusedBy(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
   const needsStrongerFinding = (testCase: JudgedCase): boolean => mustHaveResult(view, testCase) && didNotPass(testCase);
-  return casesNamed(view, caseIds)
+  return casesWithIds(view, caseIds)
     .filter((testCase) => !needsStrongerFinding(testCase))
     .map(({ id }) => id);
 }
@@ -148,11 +148,11 @@ export function diagnoseFully(
   const claims = claimsIn(view, rules).all();
   const builtIn = withoutSpecs(view);
   const describeClaim = (claim: Claim): Finding => {
-    const detailed = isSpecClaim(claim) ? claim : withPattern(builtIn, withQuotedError(builtIn, claim));
+    const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtIn, withQuotedError(builtIn, claim));
     return findingOf(view, withTimeouts(view, detailed));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view)];
-  const isPartialRun = isNarrowed(view.record.started) || gapsIn(view.record).length > 0;
+  const isPartialRun = isFilteredOrShard(view.record.started) || missingShardsIn(view.record).length > 0;
   const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, isPartialRun);
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index): readonly Cause[] => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isQuickRun } from '../../../../tests/support/quick-files.js';
 import { snapshotOf } from '../../../../tools/corpus/snapshot.js';
 import { diagnosed, named } from '../../testing/stored/diagnosed.js';
 import { http, instead } from '../../testing/stored/edits.js';
@@ -7,7 +8,7 @@ import { ofEdits, scenarios } from '../../testing/stored/scenarios/all.js';
 import { lost } from '../../testing/stored/scenarios/parts.js';
 import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
 import { across, findingsOf, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
-import { failed } from '../judge/result-queries.js';
+import { isFailedCase } from '../judge/result-queries.js';
 import type { Finding } from '../model/finding.js';
 import { catalogue } from './findings/catalogue.js';
 import { definitionRules } from './rules/definition-rules.js';
@@ -30,8 +31,11 @@ describe('a healthy cluster', () => {
   });
 });
 
-// All that holds for every scenario stands in this file: another file may run in another process, which would judge each record again.
-describe.each(scenarios)('$title', (scenario) => {
+// Most scenarios are records of the corpus, so a quick run takes the same share of them as of the corpus.
+const testedScenarios = isQuickRun() ? scenarios.filter((_, index) => index % 5 === 0) : scenarios;
+
+// Every assertion about the scenarios is in this file, because another file may run in another process and judge each record again.
+describe.each(testedScenarios)('$title', (scenario) => {
   const { run, says, attribution, unexplained = [] } = scenario;
 
   it('gives one finding with its culprit', () => {
@@ -67,7 +71,7 @@ describe.each(scenarios)('$title', (scenario) => {
       outside: { failed: -1 },
     };
     expect(outside.failed).toBe(0);
-    if (view.cells.some(failed)) expect(inside.failed).toBeGreaterThan(0);
+    if (view.cells.some(isFailedCase)) expect(inside.failed).toBeGreaterThan(0);
     expect(inside.failed).toBeLessThanOrEqual(inside.of);
   });
 

@@ -1,6 +1,6 @@
 import type { Responses } from '../checks/core/judging.js';
 import type { Author } from '../contracts/author.js';
-import { readResponse } from '../contracts/reading.js';
+import { interpretResponse } from '../contracts/reading.js';
 import type { TestResult } from '../model/test-result.js';
 
 /** Summarizes the responses that a test result is based on. */
@@ -22,7 +22,7 @@ export function basisOf({ evidence: requestKeys }: TestResult, observations: Res
     // A `withheld` request was never sent.
     if (observation === undefined || observation.outcome.kind === 'withheld') return [];
     const { question: request, outcome } = observation;
-    const { author, status, errorNumber } = readResponse(request, outcome);
+    const { author, status, errorNumber } = interpretResponse(request, outcome);
     return [{ author, status: status ?? errorNumber }];
   });
   const [first] = responses;

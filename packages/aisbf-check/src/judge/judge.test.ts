@@ -4,7 +4,7 @@ import { stored } from '../../testing/stored/records.js';
 import { rerun } from '../../testing/stored/rerun.js';
 import type { Check } from '../checks/core/check.js';
 import { observe, observeAll } from '../checks/core/judging.js';
-import { shared } from '../checks/core/shared.js';
+import { sharedAcrossCases } from '../checks/core/shared.js';
 import { allChecks } from '../checks/registry.js';
 import { contractOf } from '../contracts/registry.js';
 import type { Observation } from '../model/observation.js';
@@ -120,7 +120,7 @@ describe('judging a record', () => {
   });
 
   it('marks every test case of a killed run as not evaluated if it needs a missing shared probe', () => {
-    const all = shared(
+    const all = sharedAcrossCases(
       () => '',
       (_ctx, _: undefined) => observeAll(nodes.map(requestOf)),
     );
@@ -136,7 +136,7 @@ describe('judging a record', () => {
   });
 
   it('does not evaluate a test case across all nodes if one node was never probed', () => {
-    const all = shared(
+    const all = sharedAcrossCases(
       () => '',
       () => observeAll(nodes.map(requestOf)),
     );

@@ -1,8 +1,8 @@
 import type { Check, CheckContext } from '../checks/core/check.js';
 import { replay } from '../checks/core/check-driver.js';
-import { contextAgain, isRepeat, judgeAgain } from '../checks/core/judge-again.js';
+import { contextForRepetition, isRepeat, judgeAgain } from '../checks/core/judge-again.js';
 import type { Responses } from '../checks/core/judging.js';
-import { notSent } from '../checks/core/not-sent.js';
+import { notSentPlaceholder } from '../checks/core/not-sent.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
@@ -18,7 +18,7 @@ const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || s
 function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
     // `replay` feeds the recorded responses to the check. `notSentPlaceholder` stands in for each response that the record lacks.
-    const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSent);
+    const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSentPlaceholder);
     if (result === undefined || missingResponses > 0) return [];
     return isConclusive(result) ? [result] : [];
   } catch {
@@ -33,7 +33,7 @@ export function repeatsOf(
   ctx: CheckContext,
   responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const rounds = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextAgain(ctx, nth) }));
+  const rounds = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextForRepetition(ctx, nth) }));
   return (check, testCase) =>
     rounds
       .filter((round) => round.caseIds.has(caseId(testCase)))

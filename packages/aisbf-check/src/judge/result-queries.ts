@@ -2,7 +2,7 @@ import type { BuiltInKind } from '../checks/registry.js';
 import type { Identity } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
 import type { ErrorClass } from '../model/observation.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import type { Refusal } from '../model/refusal.js';
 import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { CheckId } from './check-ids.js';
@@ -29,31 +29,31 @@ export type ResultCode = BuiltInKind['code'] | ProbeCode;
 export type DataField = Names<Data>;
 export type DataValue<Name extends DataField> = ValueOf<Data, Name>;
 
-export const hasData = (testCase: JudgedCase, name: DataField): boolean => (testCase.verdict.data[name] ?? null) !== null;
+export const hasDataField = (testCase: JudgedCase, name: DataField): boolean => (testCase.verdict.data[name] ?? null) !== null;
 
 /** True if the field has one of these values. */
-export const dataIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
+export const dataFieldIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
   values.some((value) => value === testCase.verdict.data[name]);
 
 /** Reads a string field of the result's data. */
-export const text = (testCase: JudgedCase, name: Field<string>): string | undefined => {
+export const dataString = (testCase: JudgedCase, name: Field<string>): string | undefined => {
   const value = testCase.verdict.data[name];
   return typeof value === 'string' ? value : undefined;
 };
 
 /** Reads a number field of the result's data. A missing field gives 0. */
-export const count = (testCase: JudgedCase, name: Field<number>): number => {
+export const dataNumber = (testCase: JudgedCase, name: Field<number>): number => {
   const value = testCase.verdict.data[name];
   return typeof value === 'number' ? value : 0;
 };
 
 /** Reads a boolean field of the result's data. A missing field gives false. */
-export const flag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
+export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
 
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
 /** Reads a list of strings from the result's data. A missing field gives an empty list. */
-export const texts = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
+export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
   const value = testCase.verdict.data[name];
   return isList(value) ? value.filter((item) => typeof item === 'string') : [];
 };
@@ -62,20 +62,20 @@ export const isMap = (value: Json | undefined): value is { readonly [key: string
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Reads an object field of the result's data. A missing field gives an empty object. */
-export const map = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
+export const dataObject = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
   const value = testCase.verdict.data[name];
   return isMap(value) ? value : {};
 };
 
-export const numberIn = (value: Json | undefined, key: string): number => {
+export const numberAtKey = (value: Json | undefined, key: string): number => {
   const found = isMap(value) ? value[key] : undefined;
   return typeof found === 'number' ? found : 0;
 };
 
-export const failed = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail';
-export const passed = (testCase: JudgedCase): boolean => testCase.verdict.status === 'pass';
+export const isFailedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail';
+export const isPassedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'pass';
 /** True if the test case has a conclusive result. */
-export const judged = (testCase: JudgedCase): boolean => failed(testCase) || passed(testCase);
+export const isConclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isPassedCase(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
   testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
 
@@ -89,11 +89,11 @@ const hasCodeAmong = ({ verdict }: JudgedCase, codes: readonly string[]): boolea
 export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean => hasCodeAmong(testCase, codes);
 
 export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
-  failed(testCase) && hasCodeAmong(testCase, codes);
+  isFailedCase(testCase) && hasCodeAmong(testCase, codes);
 
 /** True if the test case failed with the code of the other one. */
 export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
-  failed(testCase) && testCase.verdict.code === other.verdict.code;
+  isFailedCase(testCase) && testCase.verdict.code === other.verdict.code;
 
 /** {@link failedWith} as a predicate for `filter` and `some`. */
 export const failsWith =
@@ -101,12 +101,13 @@ export const failsWith =
   (testCase: JudgedCase): boolean =>
     failedWith(testCase, ...codes);
 
-export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean => dataIs(testCase, 'class', ...classes);
+export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
+  dataFieldIs(testCase, 'class', ...classes);
 
-export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataIs(testCase, 'refusal', ...refusals);
+export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataFieldIs(testCase, 'refusal', ...refusals);
 
 /** True if the test case failed because the node rejected the caller for one of these reasons. */
-export const refusedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
+export const wasRejectedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
   failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
 
 /** True for a server error whose sender (`basis.author`) is the node or a store that the node needs, and not a provider. */
@@ -129,19 +130,21 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | u
 }
 
 // Rules query every node and every check in turn, so these indexes avoid repeated scans of all test cases.
-const byCheck = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
-const byProbedNode = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)));
+const byCheck = memoizePerObject((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
+const byProbedNode = memoizePerObject((view: RunView) =>
+  groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)),
+);
 
-const indexById = oncePer((view: RunView) => new Map(view.cells.map(({ id }, index) => [id, index])));
+const indexById = memoizePerObject((view: RunView) => new Map(view.cells.map(({ id }, index) => [id, index])));
 
 /** Returns the test cases with these ids, in the order of the run. */
-export function casesNamed(view: RunView, ids: Iterable<CaseId>): readonly JudgedCase[] {
+export function casesWithIds(view: RunView, ids: Iterable<CaseId>): readonly JudgedCase[] {
   const indexes = [...new Set(ids)].flatMap((id) => indexById(view).get(id) ?? []);
   return indexes.sort((a, b) => a - b).flatMap((index) => view.cells[index] ?? []);
 }
 
 /** Returns the nodes that this run probed (neither draining nor filtered out), in the order of the cluster file. */
-export const nodesOf = oncePer((view: RunView): readonly string[] => {
+export const probedNodesOf = memoizePerObject((view: RunView): readonly string[] => {
   const probed = new Set(view.cells.map((testCase) => testCase.cell.node));
   return view.ctx.cluster.nodes.filter((node) => node.drain === undefined && probed.has(node.id)).map((node) => node.id);
 });
@@ -152,12 +155,14 @@ export const identityOf = (view: RunView, id: string | undefined): Identity | un
 export const isUser = (view: RunView, id: string | undefined): boolean => identityOf(view, id)?.kind === 'user';
 
 /** Returns the test cases of a check. A literal id must be that of a built-in check; a variable may hold the id of a user's check. */
-export const casesOf = <Id extends string>(view: RunView, check: Id & (string extends Id ? unknown : CheckId)): readonly JudgedCase[] =>
-  byCheck(view).get(check) ?? [];
+export const casesOfCheck = <Id extends string>(
+  view: RunView,
+  check: Id & (string extends Id ? unknown : CheckId),
+): readonly JudgedCase[] => byCheck(view).get(check) ?? [];
 
 /** Returns the test cases of the nodes' health endpoint, without those that test new connections. */
-export const healthCases = oncePer((view: RunView): readonly JudgedCase[] =>
-  casesOf(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
+export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase[] =>
+  casesOfCheck(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
 );
 
 /** Returns the test cases that were sent directly to the node, and not through the balancer. */
@@ -175,65 +180,69 @@ const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string
 
 /** Returns the direct or the balanced route-matrix chats. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
-  const matrixChats = casesOf(view, 'route-matrix').filter(
+  const matrixChats = casesOfCheck(view, 'route-matrix').filter(
     (testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined,
   );
-  const overLimit = LIMIT_CHECKS.flatMap((check) => casesOf(view, check)).filter(
-    (testCase) => failed(testCase) && testCase.cell.entry === entry,
+  const overLimit = LIMIT_CHECKS.flatMap((check) => casesOfCheck(view, check)).filter(
+    (testCase) => isFailedCase(testCase) && testCase.cell.entry === entry,
   );
   if (overLimit.length === 0) return matrixChats;
   // The list is reversed so that the first exceeded limit of a chat wins.
   const byChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
-  return matrixChats.map((testCase) => (passed(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));
+  return matrixChats.map((testCase) => (isPassedCase(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));
 }
 
-export const directChats = oncePer((view: RunView) => chats(view, 'direct'));
+export const directChats = memoizePerObject((view: RunView) => chats(view, 'direct'));
 
-const directChatsByNode = oncePer((view: RunView) => groupedBy(directChats(view), ({ cell }) => cell.node));
+const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directChats(view), ({ cell }) => cell.node));
 
 /** Returns the route-matrix chats that were sent directly to the node. */
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
 const requestKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
-const directChatsByRequest = oncePer((view: RunView) => groupedBy(directChats(view), requestKey));
+const directChatsByRequest = memoizePerObject((view: RunView) => groupedBy(directChats(view), requestKey));
 
-export const balancerChats = oncePer((view: RunView) => chats(view, 'balancer'));
+export const balancerChats = memoizePerObject((view: RunView) => chats(view, 'balancer'));
 
 /** Returns the test case that sends a series of read requests through the balancer and counts the responses. */
-export const responsesCase = (view: RunView): JudgedCase | undefined =>
-  casesOf(view, 'balancer-parity').find((testCase) => testCase.cell.part === 'answers');
+export const balancerReadsCase = (view: RunView): JudgedCase | undefined =>
+  casesOfCheck(view, 'balancer-parity').find((testCase) => testCase.cell.part === 'answers');
 
 /** Returns how many of the balancer's requests are known to have gone to the node, and how many of those failed. */
-export function balancerShare(view: RunView, node: string): { readonly failed: number; readonly of: number } {
-  const responses = responsesCase(view);
-  const share = responses === undefined ? undefined : map(responses, 'byNode')[node];
-  return { failed: numberIn(share, 'failed'), of: numberIn(share, 'of') };
+export function balancerRequestCountsOf(view: RunView, node: string): { readonly failed: number; readonly of: number } {
+  const responses = balancerReadsCase(view);
+  const share = responses === undefined ? undefined : dataObject(responses, 'byNode')[node];
+  return { failed: numberAtKey(share, 'failed'), of: numberAtKey(share, 'of') };
 }
 
 /** Returns the test cases that check whether the balancer sends requests to each node. */
-export const reachCases = (view: RunView): readonly JudgedCase[] =>
-  casesOf(view, 'balancer-parity').filter((testCase) => testCase.cell.part === 'reach');
+export const balancerReachCases = (view: RunView): readonly JudgedCase[] =>
+  casesOfCheck(view, 'balancer-parity').filter((testCase) => testCase.cell.part === 'reach');
 
 /** Returns the test cases that check whether a node accepts an identity, whether they passed or not. */
-export const acceptedCases = (view: RunView): readonly JudgedCase[] =>
-  casesOf(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
+export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
+  casesOfCheck(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
 
 /** Returns the chats with the same identity and route that were sent directly to the nodes. */
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
   directChatsByRequest(view).get(requestKey(testCase)) ?? [];
 
 /** Returns the node that served the test case, if the test case or the balancer's header names it. */
-export const servedNode = (testCase: JudgedCase): string | undefined =>
-  testCase.cell.node ?? testCase.factors.node ?? text(testCase, 'servedNode');
+export const servingNodeOf = (testCase: JudgedCase): string | undefined =>
+  testCase.cell.node ?? testCase.factors.node ?? dataString(testCase, 'servedNode');
 
 /** Returns every provider that a test case may have reached. If a rotation's members are unknown, these are the ones its response names. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {
-  const provider = testCase.factors.provider ?? text(testCase, 'provider');
+  const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
   if (provider !== undefined) return [provider];
-  const candidates = testCase.factors.candidates ?? texts(testCase, 'candidates');
+  const candidates = testCase.factors.candidates ?? dataStrings(testCase, 'candidates');
   if (candidates.length > 0) return candidates;
-  const served = text(testCase, 'servedProvider');
-  return unique([...(served === undefined ? [] : [served]), ...texts(testCase, 'failedProviders'), ...texts(testCase, 'skippedProviders')]);
+  const served = dataString(testCase, 'servedProvider');
+  return unique([
+    ...(served === undefined ? [] : [served]),
+    ...dataStrings(testCase, 'failedProviders'),
+    ...dataStrings(testCase, 'skippedProviders'),
+  ]);
 };
 
 export const unique = <T>(values: Iterable<T>): readonly T[] => [...new Set(values)];

@@ -1,5 +1,5 @@
 /** Memoises a function of one immutable object. A cached result is freed together with its object. */
-export function oncePer<O extends object, T>(compute: (object: O) => T): (object: O) => T {
+export function memoizePerObject<O extends object, T>(compute: (object: O) => T): (object: O) => T {
   const cache = new WeakMap<O, { readonly value: T }>();
   return (object) => {
     const cached = cache.get(object);

@@ -2,7 +2,7 @@ import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 
 /** Fewer failures are not enough to show this pattern. */
-export const MIN_AFTER_IDLING = 3;
+export const MIN_FAILURES_AFTER_IDLING = 3;
 /** No server closes an idle connection sooner than this. */
 const MIN_IDLE_MS = 100;
 /** At least this share of the requests after such an idle time must fail. */
@@ -18,8 +18,8 @@ export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[
  * Detects requests that fail after an idle time, which points to closed keep-alive connections. A balancer rotates over one connection per
  * upstream, so a connection's previous request may lie several positions back.
  */
-export const afterIdling: FailurePattern = (samples) => {
-  if (failuresIn(samples).length < MIN_AFTER_IDLING) return undefined;
+export const detectFailuresAfterIdling: FailurePattern = (samples) => {
+  if (failuresIn(samples).length < MIN_FAILURES_AFTER_IDLING) return undefined;
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
   // Each lag gives an idle time (`limit`) from which requests fail. The one that is least likely to be chance (`logChance`) wins.
   const [best] = [...COMMON_LAGS, upstreamCount]

@@ -1,12 +1,12 @@
 import { minBy } from 'es-toolkit';
 import { type FailurePattern, type Fit, failuresIn } from './sample.js';
-import { NEARLY_ALL, splitBy } from './split.js';
+import { NEARLY_ALL, scoreFailureSplit } from './split.js';
 
 /** Detects failures that are limited to one kind of request, such as writes. If only a part of that kind fails, the pattern is `some`. */
-export const byKind: FailurePattern = (samples) => {
+export const detectFailuresByKind: FailurePattern = (samples) => {
   const kinds = [...new Set(failuresIn(samples).flatMap((sample) => sample.kinds))];
   const fits = kinds.flatMap((kind): readonly Fit[] => {
-    const split = splitBy(samples, (sample) => sample.kinds.includes(kind), kinds.length);
+    const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), kinds.length);
     if (split === undefined) return [];
     // `share` is the failure rate of this kind. `logChance` is the logarithm of the probability that random failures would fit as well.
     const { share, logChance } = split;

@@ -1,5 +1,5 @@
 import { minBy } from 'es-toolkit';
-import type { Span } from './moments.js';
+import type { TimeSpan } from './moments.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { findFailureThreshold } from './split.js';
 
@@ -16,7 +16,7 @@ function countLeading(sorted: readonly number[], meets: (value: number) => boole
 }
 
 /** Returns, for each request, how many other requests overlapped it in time. */
-function overlapCounts(spans: readonly Span[]): readonly number[] {
+function overlapCounts(spans: readonly TimeSpan[]): readonly number[] {
   const starts = spans.map(({ fromMs }) => fromMs).toSorted((a, b) => a - b);
   const ends = spans.map(({ toMs }) => toMs).toSorted((a, b) => a - b);
   return spans.map(({ fromMs, toMs }) => {
@@ -41,7 +41,7 @@ function inFlightCounts(samples: readonly Sample[]): readonly number[] {
 const MIN_FAILURES = 3;
 
 /** Detects requests that fail above a certain concurrency. */
-export const byLoad: FailurePattern = (samples) => {
+export const detectFailuresByLoad: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
   // Two measures of load are tried. The count in flight is exact only if requests arrive in the order in which they were sent.
   const limits = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);

@@ -46,7 +46,7 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
  * Detects a rate limit: a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail, and later requests succeed again.
  * `logChance` is the logarithm of the probability that random failures would fit as well.
  */
-export const byRate: FailurePattern = (samples) => {
+export const detectFailuresByRate: FailurePattern = (samples) => {
   const failures = failuresIn(samples).length;
   const rarerOutcomeCount = Math.min(failures, samples.length - failures);
   const firstFailure = samples.findIndex(({ failed }) => failed);

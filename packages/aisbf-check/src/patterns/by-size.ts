@@ -5,7 +5,7 @@ import { findFailureThreshold, NEARLY_ALL } from './split.js';
 const MIN_BYTES = 1000;
 
 /** Detects requests that fail when their body reaches a certain size. */
-export const bySize: FailurePattern = (samples) => {
+export const detectFailuresBySize: FailurePattern = (samples) => {
   const sizes = samples.map(({ bytes = 0 }) => bytes);
   const threshold = findFailureThreshold(samples, sizes);
   if (threshold === undefined) return undefined;

@@ -1,5 +1,5 @@
 import type { FailurePattern } from './sample.js';
-import { splitBy } from './split.js';
+import { scoreFailureSplit } from './split.js';
 
 /** Deviating responses, normal responses and switches between them must each occur this often. A single one may be chance. */
 const MIN_OCCURRENCES = 2;
@@ -15,11 +15,11 @@ export function outcomesAlternate(deviates: readonly boolean[]): boolean {
 }
 
 /** Detects a bad worker process behind a shared port: some new connections fail, but a connection that works keeps working. */
-export const byWorker: FailurePattern = (samples) => {
+export const detectFailuresByWorker: FailurePattern = (samples) => {
   const onNewConnections = samples.filter((sample) => sample.isNewConnection);
   if (!outcomesAlternate(onNewConnections.map(({ failed }) => failed))) return undefined;
   // `scoreFailureSplit` measures how well one property separates the failures from the successes.
   const testedProperties = 1;
-  const split = splitBy(samples, (sample) => sample.isNewConnection === true, testedProperties);
+  const split = scoreFailureSplit(samples, (sample) => sample.isNewConnection === true, testedProperties);
   return split && { ...split, pattern: 'by-worker', detail: 'on some new connections, while open ones kept working' };
 };

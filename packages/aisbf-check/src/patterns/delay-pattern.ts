@@ -1,7 +1,7 @@
-import { lengthOf, type Span } from './moments.js';
+import { spanLengthMs, type TimeSpan } from './moments.js';
 import { pausesOf } from './pauses.js';
 import type { DetectedPattern, Sample } from './sample.js';
-import { slownessOf } from './slowness.js';
+import { detectConstantSlowness } from './slowness.js';
 
 /** A pattern of slow responses. */
 export interface Delay extends DetectedPattern {
@@ -12,8 +12,13 @@ export interface Delay extends DetectedPattern {
 }
 
 /** Detects that even the quickest responses are slow. `qualifier` says in the description which responses were examined. */
-function detectSlowness(pattern: Delay['pattern'], samples: readonly Sample[], others: readonly Span[], qualifier = ''): Delay | undefined {
-  const slowness = slownessOf(samples, others);
+function detectSlowness(
+  pattern: Delay['pattern'],
+  samples: readonly Sample[],
+  others: readonly TimeSpan[],
+  qualifier = '',
+): Delay | undefined {
+  const slowness = detectConstantSlowness(samples, others);
   if (slowness === undefined) return undefined;
   const { quickest, of: responseCount, ms, othersMs } = slowness;
   return {
@@ -24,12 +29,12 @@ function detectSlowness(pattern: Delay['pattern'], samples: readonly Sample[], o
   };
 }
 
-function detectPauses(samples: readonly Sample[], others: readonly Span[]): Delay | undefined {
+function detectPauses(samples: readonly Sample[], others: readonly TimeSpan[]): Delay | undefined {
   const { late, moments: pauseCount, longestMs: ms, elsewhere: pausesElsewhere, standsOut } = pausesOf(samples, others);
   const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${pausesElsewhere} times`;
   // Pauses need fast responses between them. Otherwise the component may simply be slow.
-  const shortestLateMs = Math.min(...late.map(lengthOf));
-  const fastResponses = samples.filter((sample) => lengthOf(sample) < shortestLateMs / 2).length;
+  const shortestLateMs = Math.min(...late.map(spanLengthMs));
+  const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2).length;
   return standsOut && fastResponses >= pauseCount ? { pattern: 'pauses', late, ms, detail } : undefined;
 }
 
@@ -37,7 +42,7 @@ function detectPauses(samples: readonly Sample[], others: readonly Span[]): Dela
  * Finds out whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
  * @param others the same requests to other components at the same time, as a control
  */
-export function delayPatternOf(samples: readonly Sample[], others: readonly Span[]): Delay | undefined {
+export function delayPatternOf(samples: readonly Sample[], others: readonly TimeSpan[]): Delay | undefined {
   const onNewConnections = samples.filter(({ isNewConnection }) => isNewConnection);
   return (
     detectSlowness('slow', samples, others) ??

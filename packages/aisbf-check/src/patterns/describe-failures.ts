@@ -1,5 +1,5 @@
 import { type DetectedPattern, failuresIn } from './sample.js';
-import type { Series, Site } from './series.js';
+import type { RequestSeries, Site } from './series.js';
 
 /** Describes where requests went, such as "to aisbf-2 through the balancer". A site is one component, or a caller and its callee. */
 function describeSite([caller, callee]: Site): string {
@@ -8,5 +8,5 @@ function describeSite([caller, callee]: Site): string {
 }
 
 /** Returns the evidence for a pattern of failures, such as "5 of 61 requests to aisbf-2 failed, all in a row". */
-export const describeFailures = ({ site, samples }: Series, { detail }: DetectedPattern): string =>
+export const describeFailures = ({ site, samples }: RequestSeries, { detail }: DetectedPattern): string =>
   `${failuresIn(samples).length} of ${samples.length} requests ${describeSite(site)} failed, ${detail}`;

@@ -61,7 +61,7 @@ function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[]
 const MAX_RATE_DEVIATION = 0.2;
 
 /** Detects that every n-th request fails. A rate limit does the same to requests at a steady pace, so the overall failure rate must match too. */
-export const everyNth: FailurePattern = (samples) => {
+export const detectEveryNthFailing: FailurePattern = (samples) => {
   const longestSequence = maxBy(sequencesIn(samples), ({ length }) => length) ?? [];
   const period = periodOf(longestSequence.map(({ failed }) => failed));
   if (period === undefined) return undefined;

@@ -1,18 +1,28 @@
 import { minBy } from 'es-toolkit';
 import type { PatternName } from '../model/pattern-name.js';
-import { afterIdling } from './after-idling.js';
-import { byKind } from './by-kind.js';
-import { byLoad } from './by-load.js';
-import { byRate } from './by-rate.js';
-import { bySize } from './by-size.js';
-import { byWorker } from './by-worker.js';
+import { detectFailuresAfterIdling } from './after-idling.js';
+import { detectFailuresByKind } from './by-kind.js';
+import { detectFailuresByLoad } from './by-load.js';
+import { detectFailuresByRate } from './by-rate.js';
+import { detectFailuresBySize } from './by-size.js';
+import { detectFailuresByWorker } from './by-worker.js';
 import { SIGNIFICANCE_LEVEL } from './chance.js';
-import { everyNth } from './every-nth.js';
-import { outages, stopped } from './outages.js';
+import { detectEveryNthFailing } from './every-nth.js';
+import { detectOutages, detectPermanentStop } from './outages.js';
 import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 
 /** Each function detects one pattern. The first wins a tie, so the detectors of a continuous outage come first. */
-const DETECTORS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, afterIdling, byLoad, byRate, byWorker, everyNth];
+const DETECTORS: readonly FailurePattern[] = [
+  detectPermanentStop,
+  detectOutages,
+  detectFailuresBySize,
+  detectFailuresByKind,
+  detectFailuresAfterIdling,
+  detectFailuresByLoad,
+  detectFailuresByRate,
+  detectFailuresByWorker,
+  detectEveryNthFailing,
+];
 
 /** The errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
 export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
@@ -50,5 +60,5 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   if (best !== undefined) return best;
 
   // A component that never recovered has stopped, however few requests failed. Otherwise it fails intermittently (`some`).
-  return stopped(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };
+  return detectPermanentStop(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };
 }

@@ -1,5 +1,5 @@
 /** A stretch of time, in milliseconds since the run began. */
-export interface Span {
+export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -8,7 +8,7 @@ export interface Span {
  * Counts the separate incidents among the time spans of slow requests. Requests that overlap share one cause, so the result is the size of
  * the largest set of spans that do not overlap.
  */
-export function momentsOf(spans: readonly Span[]): number {
+export function countSeparateIncidents(spans: readonly TimeSpan[]): number {
   let count = 0;
   let lastCountedEndMs = Number.NEGATIVE_INFINITY;
   for (const { fromMs, toMs } of spans.toSorted((a, b) => a.toMs - b.toMs)) {
@@ -19,10 +19,11 @@ export function momentsOf(spans: readonly Span[]): number {
   return count;
 }
 
-export const lengthOf = ({ fromMs, toMs }: Span): number => toMs - fromMs;
+export const spanLengthMs = ({ fromMs, toMs }: TimeSpan): number => toMs - fromMs;
 
 /** Requests that are sent concurrently start within this time of each other. */
 const SAME_MOMENT_MS = 250;
 
 /** Whether `other` overlaps `span`, or ended just before it. */
-export const isMeanwhile = (span: Span, other: Span): boolean => other.fromMs <= span.toMs && other.toMs >= span.fromMs - SAME_MOMENT_MS;
+export const overlapsOrJustPrecedes = (span: TimeSpan, other: TimeSpan): boolean =>
+  other.fromMs <= span.toMs && other.toMs >= span.fromMs - SAME_MOMENT_MS;

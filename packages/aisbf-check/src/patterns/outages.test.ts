@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { areStaggered, stopped } from './outages.js';
+import { areStaggered, detectPermanentStop } from './outages.js';
 
 const series = (marks: string) =>
   [...marks].map((mark, at) => ({ key: '', kinds: [], failed: mark === 'x', fromMs: 10 * at, toMs: 10 * at + 5 }));
@@ -11,7 +11,7 @@ it.each([
   ['.....x', false],
   ['......', false],
 ])('%s is a lasting outage: %s', (marks, expected) => {
-  expect(stopped(series(marks)) !== undefined).toBe(expected);
+  expect(detectPermanentStop(series(marks)) !== undefined).toBe(expected);
 });
 
 it.each([

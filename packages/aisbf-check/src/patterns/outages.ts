@@ -38,7 +38,7 @@ function logChanceOfStreaks(samples: readonly Sample[]): number {
 const MIN_STREAK_LENGTH = 2;
 
 /** Detects periods in which every request fails. A component that drops requests at random would produce many short streaks instead. */
-export const outages: FailurePattern = (samples) => {
+export const detectOutages: FailurePattern = (samples) => {
   const failures = failuresIn(samples).length;
   const streaks = countFailureStreaks(samples);
   const streaksIfRandom = (failures * (samples.length - failures + 1)) / samples.length;
@@ -52,7 +52,7 @@ export const outages: FailurePattern = (samples) => {
 };
 
 /** Detects a component that failed at some moment and never recovered: no request succeeded that started after the first failure had ended. */
-export const stopped: FailurePattern = (samples) => {
+export const detectPermanentStop: FailurePattern = (samples) => {
   const failures = failuresIn(samples);
   const firstEndMs = Math.min(...failures.map(({ toMs }) => toMs));
   const later = samples.filter(({ fromMs }) => fromMs >= firstEndMs);

@@ -1,4 +1,4 @@
-import { lengthOf, momentsOf, type Span } from './moments.js';
+import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './moments.js';
 
 /** Clients notice a pause of this length, and no healthy process has one. */
 export const PAUSE_MS = 500;
@@ -7,7 +7,7 @@ export const PAUSE_MS = 500;
 const MIN_PAUSES = 4;
 
 /** Describes how often one component, such as a node, paused while its peers kept responding. */
-export interface Pauses<T extends Span> {
+export interface Pauses<T extends TimeSpan> {
   /** Responses that were late while another component responded in time. */
   readonly late: readonly T[];
   /** The number of separate pauses. Late responses that overlap count as one. */
@@ -23,19 +23,21 @@ export interface Pauses<T extends Span> {
 const SLACK_MS = 50;
 
 /** Whether `inner` began no earlier than `outer`, give or take the slack, and ended clearly before `outer`. */
-const isWithin = (inner: Span, outer: Span): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
+const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
+  inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
 /** Returns the late responses during which another component responded in at most half the time. That rules out this machine and its network. */
-export const lateAlone = <T extends Span>(spans: readonly T[], others: readonly Span[], lateMs: number): readonly T[] =>
+export const lateWhileOthersFast = <T extends TimeSpan>(spans: readonly T[], others: readonly TimeSpan[], lateMs: number): readonly T[] =>
   spans.filter(
-    (span) => lengthOf(span) >= lateMs && others.some((other) => isWithin(other, span) && 2 * lengthOf(other) <= lengthOf(span)),
+    (span) =>
+      spanLengthMs(span) >= lateMs && others.some((other) => isWithin(other, span) && 2 * spanLengthMs(other) <= spanLengthMs(span)),
   );
 
 /** Counts how often a component paused while others did not, given the time spans of its requests and of theirs. */
-export function pausesOf<T extends Span>(spans: readonly T[], others: readonly Span[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
-  const late = lateAlone(spans, others, lateMs);
-  const ownPauses = momentsOf(late);
-  const peerPauses = momentsOf(lateAlone(others, spans, lateMs));
-  const longestMs = Math.round(Math.max(0, ...late.map(lengthOf)));
+export function pausesOf<T extends TimeSpan>(spans: readonly T[], others: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
+  const late = lateWhileOthersFast(spans, others, lateMs);
+  const ownPauses = countSeparateIncidents(late);
+  const peerPauses = countSeparateIncidents(lateWhileOthersFast(others, spans, lateMs));
+  const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
   return { late, moments: ownPauses, longestMs, elsewhere: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
 }

@@ -2,11 +2,11 @@ import type { Exchange } from '../contracts/exchange.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import { shortened } from '../model/shortened.js';
-import type { Span } from './moments.js';
+import { shortenInMiddle } from '../model/shortened.js';
+import type { TimeSpan } from './moments.js';
 
 /** One request to a component, reduced to what the detectors of failure patterns need. */
-export interface Sample extends Span {
+export interface Sample extends TimeSpan {
   /** The key of the probe. */
   readonly key: string;
   readonly failed: boolean;
@@ -53,7 +53,7 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
 function describeFailure({ lost: networkError, reading: response }: Exchange): string {
   if (networkError !== undefined) return `no response (${networkError})`;
   const { status, words: errorText } = response;
-  return `HTTP ${status} "${shortened(errorText, MAX_ERROR_LENGTH)}"`;
+  return `HTTP ${status} "${shortenInMiddle(errorText, MAX_ERROR_LENGTH)}"`;
 }
 
 /** Reduces an HTTP request and its response to a sample. The caller decides whether it counts as failed. */

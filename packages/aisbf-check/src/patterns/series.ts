@@ -14,7 +14,7 @@ import { storeSamples } from './store-samples.js';
 export type Site = readonly [Component] | readonly [Component, Component];
 
 /** The requests that reached a site, in the order of sending. A sample is marked as failed only if the request failed at this site. */
-export interface Series {
+export interface RequestSeries {
   readonly site: Site;
   readonly samples: readonly Sample[];
 }
@@ -98,7 +98,7 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
 }
 
 /** Groups the requests of a run by component and by link. A request appears in the series of every site that it passed through. */
-export function seriesOf(observations: readonly Observation[], cluster: Cluster): readonly Series[] {
+export function groupRequestsBySite(observations: readonly Observation[], cluster: Cluster): readonly RequestSeries[] {
   const siteSamples = [
     ...httpExchanges(observations).flatMap((exchange) => samplesBySite(exchange, cluster)),
     ...storeSamples(observations).map((sample): SiteSample => ({ site: [{ kind: 'store', id: sample.store }], sample })),

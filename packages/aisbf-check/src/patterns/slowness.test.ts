@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { answered } from '../../testing/checks/outcomes.js';
 import { httpRequest, observed } from '../../testing/report/a-view.js';
 import { httpExchanges } from '../contracts/exchange.js';
-import { slownessOf } from './slowness.js';
+import { detectConstantSlowness } from './slowness.js';
 
 const responses = (fromMs: number, tookMs: number) =>
   httpExchanges(
@@ -15,9 +15,9 @@ const responses = (fromMs: number, tookMs: number) =>
   );
 
 it('a node is slow where another one is quick in the same seconds', () => {
-  expect(slownessOf(responses(0, 900), responses(0, 5))).toMatchObject({ ms: 900, othersMs: 5 });
+  expect(detectConstantSlowness(responses(0, 900), responses(0, 5))).toMatchObject({ ms: 900, othersMs: 5 });
 });
 
 it('a busy start is not held against calm seconds later', () => {
-  expect(slownessOf(responses(0, 900), [...responses(0, 800), ...responses(30_000, 5)])).toBeUndefined();
+  expect(detectConstantSlowness(responses(0, 900), [...responses(0, 800), ...responses(30_000, 5)])).toBeUndefined();
 });

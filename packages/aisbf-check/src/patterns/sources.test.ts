@@ -7,8 +7,8 @@ import { sqlRequest } from '../checks/probes/sql.js';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { failurePatternOf } from './failure-pattern.js';
-import { seriesOf } from './series.js';
-import { sourcesIn } from './sources.js';
+import { groupRequestsBySite } from './series.js';
+import { failureOriginsIn } from './sources.js';
 
 const ctx = context();
 
@@ -37,7 +37,7 @@ function found(down: readonly string[], isDown: (nth: number) => boolean): reado
   const run = sent.map(
     ([question, outcome], at): Observation => ({ question, outcome, attempt: 1, round: 1, at: '', atMs: 10 * at, durationMs: 5 }),
   );
-  return sourcesIn(seriesOf(run, ctx.cluster)).map(
+  return failureOriginsIn(groupRequestsBySite(run, ctx.cluster)).map(
     ({ site, samples }) => `${site.map(({ id }) => id).join(' ')}: ${failurePatternOf(samples)?.pattern}`,
   );
 }

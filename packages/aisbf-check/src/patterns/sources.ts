@@ -1,6 +1,6 @@
 import { partition } from 'es-toolkit';
 import { failuresIn, type Sample } from './sample.js';
-import type { Series } from './series.js';
+import type { RequestSeries } from './series.js';
 
 // Locates the origin of failures. A site is a component (a node, the balancer, MySQL, Redis) or the link between two components.
 // A series holds the requests, called samples, that reached one site.
@@ -16,19 +16,19 @@ const isDirect = ({ exchange }: Sample): boolean => exchange?.request.to.kind ==
 /** Chats do not count against a node, because their provider may be at fault. */
 const isRead = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
 
-const countFailures = (seriesList: readonly Series[], isCounted: (sample: Sample) => boolean): number =>
+const countFailures = (seriesList: readonly RequestSeries[], isCounted: (sample: Sample) => boolean): number =>
   seriesList.reduce((sum, { samples }) => sum + failuresIn(samples).filter(isCounted).length, 0);
 
 /** A run sends few writes, so this many failed writes are enough. */
 const MIN_FAILED_WRITES = 2;
 
 /** Whether the commands that this tool sends straight to MySQL or Redis fail. Those samples have no HTTP exchange. */
-const failsDirectly = (store: Series): boolean =>
+const failsDirectly = (store: RequestSeries): boolean =>
   countFailures([store], ({ exchange }) => exchange === undefined) >= MIN_FAILURES ||
   countFailures([store], ({ kinds }) => kinds.includes('writes')) >= MIN_FAILED_WRITES;
 
 /** Returns the peer that has nearly all of the failures, if there is one. */
-function outliersAmong(peers: readonly Series[], isCounted: (sample: Sample) => boolean): readonly Series[] {
+function outliersAmong(peers: readonly RequestSeries[], isCounted: (sample: Sample) => boolean): readonly RequestSeries[] {
   const total = countFailures(peers, isCounted);
   const isOutlier = (failures: number): boolean => failures >= MIN_FAILURES && failures >= OUTLIER_FACTOR * (total - failures);
   return peers.length < 2 ? [] : peers.filter((peer) => isOutlier(countFailures([peer], isCounted)));
@@ -38,9 +38,9 @@ function outliersAmong(peers: readonly Series[], isCounted: (sample: Sample) => 
  * Returns the sites (components and links) at which failures originate. Other sites only pass failures on, as a balancer does for a node.
  * Providers get too few calls to be identified by counting.
  */
-export function sourcesIn(allSeries: readonly Series[]): readonly Series[] {
+export function failureOriginsIn(allSeries: readonly RequestSeries[]): readonly RequestSeries[] {
   // A link has two kinds, such as `balancer,node`.
-  const ofKind = (kinds: string): readonly Series[] => allSeries.filter(({ site }) => site.map(({ kind }) => kind).join() === kinds);
+  const ofKind = (kinds: string): readonly RequestSeries[] => allSeries.filter(({ site }) => site.map(({ kind }) => kind).join() === kinds);
   const [failingStores, healthyStores] = partition(ofKind('store'), failsDirectly);
   const nodes = outliersAmong(ofKind('node'), (sample) => isDirect(sample) && isRead(sample));
   const isMysqlHealthy = healthyStores.some(({ site }) => site[0].id === 'mysql');

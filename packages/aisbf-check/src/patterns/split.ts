@@ -22,7 +22,7 @@ export interface Split {
  * the property fail.
  * @param candidates the number of properties that are tested, to correct for multiple comparisons
  */
-export function splitBy(
+export function scoreFailureSplit(
   samples: readonly Sample[],
   isAtRisk: (sample: Sample, index: number) => boolean,
   candidates: number,
@@ -56,7 +56,7 @@ export function findFailureThreshold(
   const candidateLimits = new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length));
   const splits: (Split & { readonly limit: number })[] = [];
   for (const limit of candidateLimits) {
-    const split = splitBy(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
+    const split = scoreFailureSplit(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
     if (split !== undefined) splits.push({ ...split, limit });
   }
   return minBy(splits, ({ logChance }) => logChance);

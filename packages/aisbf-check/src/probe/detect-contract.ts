@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import { type Decision, decideContract, isHealthIntercepted, type NodeTraits } from '../contracts/decide-contract.js';
 import { httpResponseOf, responseView } from '../contracts/http-response.js';
-import { readResponse } from '../contracts/reading.js';
+import { interpretResponse } from '../contracts/reading.js';
 import { contractFor, type Variant } from '../contracts/registry.js';
 import { requestKey } from '../model/key.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -60,7 +60,7 @@ function readNodeTraits(node: string, cluster: Cluster, responses: Responses): N
     return response && responseView(response);
   };
   const healthObservation = responses.get(buildGetRequest(node, '/health', NO_TOKEN).key);
-  const health = healthObservation && readResponse(healthObservation.question, healthObservation.outcome);
+  const health = healthObservation && interpretResponse(healthObservation.question, healthObservation.outcome);
   const anonymousVersion = viewOf('/version', NO_TOKEN);
   const root = viewOf('/', NO_TOKEN)?.json;
   const version = [...tokensOf(cluster), NO_TOKEN]

@@ -6,7 +6,7 @@ import type { RunRecord } from '../record/events.js';
 export type Waiting = 'long' | 'flowing';
 
 /** A snapshot of a run in progress. Taking it pauses this process, so it is taken only when no timed probe would be distorted. */
-export interface Interim {
+export interface RunSnapshot {
   /** The record as it would be if the run were interrupted now. */
   readonly record: RunRecord;
   /** The results of the test cases that have ended. */
@@ -18,13 +18,13 @@ export interface Interim {
 }
 
 /** Inspects snapshots of a run before it ends, for example to report findings early. */
-export interface InterimReader {
+export interface RunSnapshotReader {
   /**
    * Returns true if a snapshot should be taken now.
    * @param atMs milliseconds since the run began
    * @param isIdle true if no probe is pending at all
    */
-  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
+  isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
   /** Returns a reason to end the run now, or undefined to continue. */
-  read(interim: Interim): string | undefined;
+  read(interim: RunSnapshot): string | undefined;
 }

@@ -38,7 +38,7 @@ const fieldOf = (testCase: TestCase, name: string): string | undefined => {
 };
 
 /** Returns true if the selection includes the test case. Its keys are `spec` and the fields of {@link TestCase}. */
-export function selects(selection: Selection | undefined, testCase: TestCase): boolean {
+export function isCaseSelected(selection: Selection | undefined, testCase: TestCase): boolean {
   return Object.entries(selection ?? {}).every(([name, wanted]) => {
     const value = fieldOf(testCase, name);
     return value !== undefined && wanted.includes(value);
@@ -68,7 +68,7 @@ const whyNotApplicable = (check: Check, ctx: CheckContext, problem: ReportProble
 function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, problem: ReportProblem): readonly TestCase[] {
   const placeholder: readonly TestCase[] = [{ check: check.id }];
   const testCases = guarded(check, 'plan', problem, () => check.cells(ctx), placeholder);
-  return testCases.filter((testCase) => selects(selection, testCase));
+  return testCases.filter((testCase) => isCaseSelected(selection, testCase));
 }
 
 /** Returns true if the selection leaves any test case. This is cheaper than a whole plan. */

@@ -16,7 +16,7 @@ import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
-import type { Interim, InterimReader } from './interim.js';
+import type { RunSnapshot, RunSnapshotReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
@@ -49,7 +49,7 @@ export interface RunOptions {
   /** Called as soon as a test case has a result. */
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
   /** Inspects the run before it ends, and may end it. */
-  readonly interim?: InterimReader | undefined;
+  readonly interim?: RunSnapshotReader | undefined;
   /** Called once for each component that leaves a read without a response for seconds. */
   readonly onWaiting?: OnWaiting | undefined;
   /** Called repeatedly with everything that the run has been waiting for. */
@@ -187,9 +187,9 @@ function endedEvent(session: Session, begin: Date, observer: ObserverHealth, int
 /** Gives the reader snapshots of the run. If the reader throws, that is reported as a problem and the run continues. */
 function inspectorOf(
   session: Session,
-  reader: InterimReader,
+  reader: RunSnapshotReader,
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
-  verdicts: Interim['verdicts'],
+  verdicts: RunSnapshot['verdicts'],
 ): Inspector {
   const read = (isIdle: boolean): string | undefined => {
     const ended = endedEvent(session, new Date(events.started.at), session.loadMonitor.health(), 'it is still under way');

@@ -16,7 +16,7 @@ import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
-import { withheld } from './scheduler/permissions.js';
+import { withheldOutcome } from './scheduler/permissions.js';
 import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
@@ -153,7 +153,7 @@ export class Session {
     const shortfall = this.budget.charge(request);
     return shortfall === undefined
       ? (await this.http.send(request, this.trace.next(), { userAgent })).outcome
-      : withheld('budget', shortfall);
+      : withheldOutcome('budget', shortfall);
   }
 
   /** Sends `GET /` to a node unless `confirmStart` returns false. Returns true if the node responded. */

@@ -4,7 +4,7 @@ import { allChecks } from '../checks/registry.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import { planRun } from './plan.js';
-import { caseIndexesOfShard, mostShards } from './shard.js';
+import { caseIndexesOfShard, maxShardCount } from './shard.js';
 
 const PROVIDERS = ['alpha', 'beta', 'gamma', 'delta'];
 const ctx = context({
@@ -25,7 +25,7 @@ const shardsOf = (of: number) => Array.from({ length: of }, (_, at) => casesOf(a
 const all = plan.cells.map(({ cell }) => caseId(cell)).toSorted();
 
 it('however many shards there are, each test case is in one of them, and none is empty', () => {
-  const most = mostShards(ctx, plan);
+  const most = maxShardCount(ctx, plan);
   expect(most).toBe(25);
   for (let of = 1; of <= most; of += 1) {
     const shards = shardsOf(of);

@@ -1,6 +1,6 @@
 import type { CheckContext } from '../checks/core/check.js';
-import { countedCases } from '../checks/duplicate-chats/subjects.js';
-import { oncePer } from '../model/once.js';
+import { casesWithOneUsageRow } from '../checks/duplicate-chats/subjects.js';
+import { memoizePerObject } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';
 import { allStepsOf } from '../specs/permissions.js';
 import { specOf } from '../specs/spec-of.js';
@@ -34,10 +34,10 @@ const SHARED_GROUP = '';
 const NO_PROVIDER = '';
 
 /** Returns the routes whose test cases may go to separate shards. The result is cached for each context. */
-const splittableRoutes = oncePer((ctx: CheckContext) => {
+const splittableRoutes = memoizePerObject((ctx: CheckContext) => {
   const targets = targetsByRoute(ctx);
   // One check counts the usage rows of these providers, so no other shard may send chats to them.
-  const countedProviders = new Set(countedCases(ctx, NO_CHECK_ID).map(({ route = '' }) => targets.get(route)?.provider));
+  const countedProviders = new Set(casesWithOneUsageRow(ctx, NO_CHECK_ID).map(({ route = '' }) => targets.get(route)?.provider));
   return new Map([...targets].filter(([, { provider }]) => !countedProviders.has(provider)));
 });
 
@@ -80,7 +80,7 @@ function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Grou
 }
 
 /** Returns the largest number of shards that a plan can be split into. */
-export const mostShards = (ctx: CheckContext, plan: Divisible): number => groupsIn(ctx, plan).length;
+export const maxShardCount = (ctx: CheckContext, plan: Divisible): number => groupsIn(ctx, plan).length;
 
 /** Splits the groups, in order, into shards that send about equally many requests. No shard is empty if there are enough groups. */
 function splitEvenly(groups: readonly Group[], shardCount: number): readonly (readonly Group[])[] {

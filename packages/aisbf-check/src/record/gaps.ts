@@ -4,7 +4,7 @@ import type { RunRecord, RunStarted } from './events.js';
 // A run may be split into shards, whose records are merged afterwards. This file finds out what a record does not cover.
 
 /** Whether a run has only some of the test cases, because it was filtered or is a shard. */
-export const isNarrowed = ({ selection, shard }: RunStarted): boolean => selection !== undefined || shard !== undefined;
+export const isFilteredOrShard = ({ selection, shard }: RunStarted): boolean => selection !== undefined || shard !== undefined;
 
 /** Shards that a merged record lacks. */
 export interface Gap {
@@ -19,10 +19,10 @@ export interface Gap {
 }
 
 /** Returns the shards that a merged record lacks. The list is empty if the record is complete or was not merged. */
-export function gapsIn({ merged, started: { vantage } }: RunRecord): readonly Gap[] {
+export function missingShardsIn({ merged, started: { vantage } }: RunRecord): readonly Gap[] {
   if (merged === undefined) return [];
   // Runs from several locations (vantage points) may each be merged from shards.
-  if (merged.by === 'vantage') return merged.parts.flatMap(gapsIn);
+  if (merged.by === 'vantage') return merged.parts.flatMap(missingShardsIn);
   // A shard that ended before it planned its test cases counts as missing.
   const plannedShards = merged.parts.filter((part) => part.planned !== undefined);
   const shardCount = merged.parts[0]?.started.shard?.of ?? 0;

@@ -3,9 +3,9 @@ import { checkHeap, checkValueLength } from './record-limits.js';
 // Parses the lines of a run record as JSON. Users may have indented the record, or pasted it with comments and Markdown fences.
 
 /** Starts a comment line. An exported record begins with such lines. */
-export const REMARK = '#';
+export const COMMENT_PREFIX = '#';
 
-const SKIPPED_LINE_PREFIXES = [REMARK, '//', '```'];
+const SKIPPED_LINE_PREFIXES = [COMMENT_PREFIX, '//', '```'];
 
 /** A parsed value or a syntax error, with the line on which the value begins. */
 export type JsonValue = { readonly line: number } & ({ readonly value: unknown } | { readonly error: unknown });

@@ -4,7 +4,7 @@ import { type PartOptions, partRecord } from '../../testing/record/part-record.j
 import { httpOf, instead } from '../../testing/stored/edits.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import { renderShort } from '../report/short.js';
 import { type Assessment, assess } from '../run/assess.js';
 import type { RunRecord } from './events.js';
@@ -32,7 +32,7 @@ const ofModels = (count: number): PartOptions => ({
 const checksOf = ({ started }: RunRecord) => allChecks.filter(({ id }) => started.checks.some((check) => check.id === id));
 const partOf = (source: RunRecord, options: PartOptions = {}): RunRecord => partRecord(source, { checks: checksOf(source), ...options });
 
-const assessed = oncePer((record: RunRecord): Assessment => assess(record, allChecks, { now: new Date(record.started.at) }));
+const assessed = memoizePerObject((record: RunRecord): Assessment => assess(record, allChecks, { now: new Date(record.started.at) }));
 const documentOf = (record: RunRecord) => assessed(record).document;
 
 const shardsOf = (source: RunRecord, of: number, options: PartOptions = {}): readonly RunRecord[] =>

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Observation } from '../model/observation.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import { laterEvent, startedShape } from './event-schemas.js';
 import {
   type ContractDecided,
@@ -39,7 +39,7 @@ interface CollectedRun {
 /** A record holds only the names of the cluster's secrets, so secrets in its responses can be recognised only by their form. */
 const NO_KNOWN_SECRETS = [] as const;
 /** Returns the redactor of a run. It is created once for each run. */
-const redactorOf = oncePer((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
+const redactorOf = memoizePerObject((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
 
 /**
  * Reads a run record, which may be merged or exported. It ignores a truncated last line, which a killed run leaves. The cluster's secrets

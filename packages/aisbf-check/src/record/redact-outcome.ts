@@ -1,5 +1,5 @@
 import { mapValues } from 'es-toolkit';
-import { maybeJson } from '../contracts/http-response.js';
+import { mayBeJsonContentType } from '../contracts/http-response.js';
 import type { HttpResponse, Outcome, Response, SqlResponse, StoreWatch } from '../model/observation.js';
 import { BODY_CAP, capBody } from './body-cap.js';
 import type { Redactor } from './redact.js';
@@ -13,7 +13,7 @@ const MAX_ERROR_MESSAGE_LENGTH = 1000;
  * enough. Even a whole body is bounded, because its size was limited when it was received.
  */
 const isKeptWhole = ({ status, headers: { 'content-type': type = '' } }: HttpResponse): boolean =>
-  status === 200 && (maybeJson(type) || type.startsWith('text/event-stream'));
+  status === 200 && (mayBeJsonContentType(type) || type.startsWith('text/event-stream'));
 
 function redactHttpResponse(response: HttpResponse, redactor: Redactor): HttpResponse {
   // Redact first: truncating could leave half a token, which would no longer be recognised.

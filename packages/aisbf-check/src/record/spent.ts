@@ -55,12 +55,12 @@ const countRequests = (sent: readonly CountedProbe[]): Spent => ({
 export const spentBy = (record: RunRecord): Spent => record.ended?.spent ?? countRequests(sentRequests(record));
 
 /** Returns what a run consumed, without the duplicates between shards. The result does not depend on the number of shards. */
-export function neededBy(record: RunRecord): Spent {
+export function spentWithoutDuplicates(record: RunRecord): Spent {
   const { merged, started } = record;
   const spent = spentBy(record);
   if (merged === undefined) return spent;
   // Runs from different locations (vantage points) each need their own requests, so those are no duplicates.
-  if (merged.by === 'vantage') return sumSpent(merged.parts.map(neededBy));
+  if (merged.by === 'vantage') return sumSpent(merged.parts.map(spentWithoutDuplicates));
   const duplicates = duplicateRequests(merged.parts);
   const { requests, completions } = countRequests(duplicates);
   const deduplicated = { requests: spent.requests - requests, completions: spent.completions - completions };

@@ -1,6 +1,6 @@
-import { diagnoseAgain, gateAgain } from '../diagnose/describe/follow-up.js';
+import { rerunDiagnoseCommand, rerunGateCommand } from '../diagnose/describe/follow-up.js';
 import type { RunView } from '../judge/run-view.js';
-import { isNarrowed } from '../record/gaps.js';
+import { isFilteredOrShard } from '../record/gaps.js';
 import type { Addition } from './additions.js';
 import { plural } from './words.js';
 
@@ -55,10 +55,10 @@ export function stepAfterPass(view: RunView, additions: readonly Addition[]): st
   if (permission !== undefined) {
     const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission.effect] };
     const viewWithPermission = { ...view, ctx: { ...ctx, cluster } };
-    return `test more (${permission.description}): ${diagnoseAgain(viewWithPermission, noFilters)}`;
+    return `test more (${permission.description}): ${rerunDiagnoseCommand(viewWithPermission, noFilters)}`;
   }
-  if (isNarrowed(record.started)) return `test everything: ${diagnoseAgain(view, noFilters)}`;
+  if (isFilteredOrShard(record.started)) return `test everything: ${rerunDiagnoseCommand(view, noFilters)}`;
   // A setting that enables only one check is optional, such as a rate limit that few clusters have.
   const example = additions.find(({ checks }) => checks.length > 1)?.example;
-  return example === undefined ? `run it before each deployment: ${gateAgain(view)}` : `add to the cluster file: ${example}`;
+  return example === undefined ? `run it before each deployment: ${rerunGateCommand(view)}` : `add to the cluster file: ${example}`;
 }

@@ -1,8 +1,8 @@
 import { isAuthenticationOff } from '../checks/core/choices.js';
 import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
-import { isUndeclared } from '../checks/core/results.js';
+import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import { groupedBy, text, unique } from '../judge/result-queries.js';
+import { dataString, groupedBy, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
@@ -50,8 +50,8 @@ export const declarationLabel = (name: DeclarationName): string => LABELS[name] 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
 
 /** Whether a test case was skipped only for lack of a declaration or a permission. */
-export const needsAddition = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && (isUndeclared(testCase.verdict) || lacksPermission(testCase));
+export const lacksSettingOrPermission = (testCase: JudgedCase): boolean =>
+  testCase.verdict.status === 'not-evaluated' && (isSkippedForMissingSetting(testCase.verdict) || lacksPermission(testCase));
 
 const UNSET = new Secret('UNSET', '');
 /** Dummy values for declarations, with which a check can be asked whether it would apply. `entry` is the load balancer. */
@@ -93,7 +93,7 @@ function declarationNeeded(check: string, reason: string, view: RunView): readon
 function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
   // The result may list alternatives in `data.allow`, such as `spends and mutates or harm`. The first alternative is suggested.
-  const firstAlternative = text(skipped, 'allow')?.split(' or ')[0];
+  const firstAlternative = dataString(skipped, 'allow')?.split(' or ')[0];
   // Otherwise the side effects are those of the test case's requests (`question`), and those that the check declares.
   const effectsOfRequests = () => skipped.verdict.evidence.map((key) => observationsByKey.get(key)?.question.effect);
   const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
@@ -106,8 +106,8 @@ function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, c
  * Lists what the user could add so that skipped checks run. Permissions come first, because they need no change to the cluster file. Within each
  * kind, the addition that enables the most checks comes first.
  */
-export function additionsOf(view: RunView): readonly Addition[] {
-  const skippedByReason = groupedBy(view.cells.filter(needsAddition), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
+export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
+  const skippedByReason = groupedBy(view.cells.filter(lacksSettingOrPermission), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
   const representatives = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
     ...(view.record.planned?.notApplicable ?? []).flatMap(({ check, why }) => declarationNeeded(check, why, view)),

@@ -1,20 +1,20 @@
 import { omit, pick } from 'es-toolkit';
 import type { Comparison } from '../changes/against/comparison.js';
 import type { Check } from '../checks/core/check.js';
-import { isUndeclared } from '../checks/core/results.js';
+import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { canPass, exitCodeOf } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { Severity } from '../model/test-case.js';
-import { gapsIn } from '../record/gaps.js';
-import { neededBy } from '../record/spent.js';
+import { missingShardsIn } from '../record/gaps.js';
+import { spentWithoutDuplicates } from '../record/spent.js';
 import { summarizeChecks } from './check-summary.js';
 import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
 import type { CheckSummary, Document } from './document.js';
-import { allowOptions, inconclusiveOf } from './inconclusive.js';
+import { allowOptions, inconclusiveChecksOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
 import { remarksOf } from './remarks.js';
 import { summarizeSpecs } from './specs/spec-summary.js';
@@ -47,7 +47,9 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   // A check lists alternative sets of side effects, and needs the permissions for one set. Reading needs no permission.
   const alternatives = check.needs(view.ctx).map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
   // If the cluster file also lacks a setting for the check, a permission alone would not help.
-  const lacksSetting = view.cells.some(({ cell: testCase, verdict: result }) => testCase.check === check.id && isUndeclared(result));
+  const lacksSetting = view.cells.some(
+    ({ cell: testCase, verdict: result }) => testCase.check === check.id && isSkippedForMissingSetting(result),
+  );
   if (alternatives.length === 0 || lacksSetting) return summary;
   const permissions = alternatives.join(' or ');
   const sideEffects = permissions.replaceAll('spends', 'sends completions').replaceAll('mutates', 'writes test data');
@@ -67,7 +69,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const summaries = summarizeChecks(view);
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
-  const missingShards = gapsIn(view.record);
+  const missingShards = missingShardsIn(view.record);
   // A single shard is not diagnosed, so it is unknown which of its failures no finding explains.
   const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
   return {
@@ -82,9 +84,9 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     ...omitUndefined({ comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
-    inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveOf(view, checks, explained)] : [],
+    inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveChecksOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
-    spent: neededBy(view.record),
+    spent: spentWithoutDuplicates(view.record),
     // `observer` is the load on the machine that sent the probes. `timing.path`, the list of probes on the critical path, is not published.
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
     ...omitUndefined({ proxy }),

@@ -1,4 +1,4 @@
-import { casesOf } from '../judge/result-queries.js';
+import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import type { CheckSummary } from './document.js';
@@ -26,7 +26,7 @@ function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): st
 }
 
 function summaryOf(view: RunView, id: string): CheckSummary {
-  const cases = casesOf(view, id);
+  const cases = casesOfCheck(view, id);
   const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
   // The summary stores these counts in its field `cells`.
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
@@ -48,5 +48,5 @@ function summaryOf(view: RunView, id: string): CheckSummary {
 /** Returns one summary for each check, in the order of the run. A shard lists only the checks that it has test cases for. */
 export function summarizeChecks(view: RunView): readonly CheckSummary[] {
   const { checks, shard } = view.record.started;
-  return checks.filter(({ id }) => shard === undefined || casesOf(view, id).length > 0).map(({ id }) => summaryOf(view, id));
+  return checks.filter(({ id }) => shard === undefined || casesOfCheck(view, id).length > 0).map(({ id }) => summaryOf(view, id));
 }

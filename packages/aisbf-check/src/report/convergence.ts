@@ -1,4 +1,4 @@
-import { casesOf } from '../judge/result-queries.js';
+import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
@@ -41,7 +41,7 @@ export function convergenceOf(view: RunView): readonly Convergence[] {
     return view.vantages.flatMap((part) => convergenceOf(part).map((convergence) => ({ ...convergence, vantage: part.vantage })));
   const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
   return checks.flatMap((check): readonly Convergence[] => {
-    const cases = casesOf(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
+    const cases = casesOfCheck(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
     const measurements = cases.flatMap(measurementsOf);
     if (measurements.length === 0) return [];
     const declaredLimits = cases.map(({ verdict }) => verdict.data['withinMs']);

@@ -1,7 +1,7 @@
 import type { CheckContext } from '../checks/core/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../checks/core/choices.js';
 import { DECLARATIONS, type DeclarationName, declarationOf } from '../checks/core/declare.js';
-import { missingForCanary } from '../checks/scenarios/canary-row.js';
+import { settingMissingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
@@ -52,7 +52,7 @@ function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   const { mysql, allow } = ctx.cluster;
   if (isAuthenticationOff(ctx.cluster)) return [untestable('tokens and use of the database', 'authentication is off', 'identities')];
   if (mysql === undefined) return [needsDeclaration('database', 'mysql')];
-  const undeclared = missingForCanary(ctx);
+  const undeclared = settingMissingForCanary(ctx);
   if (undeclared !== undefined) return [needsDeclaration('database writes', undeclared)];
   return allow.includes('mutates') ? [] : [needsPermission('database writes', 'mutates')];
 }

@@ -4,7 +4,7 @@ import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';
 import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
-import { alternativeWords, evidenceWords, FIX_WORDS, plural, SYMPTOM_WORDS } from './words.js';
+import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, plural, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
 
 // Renders a finding, which is a diagnosed problem, as text. A "waived" finding is one that the user tolerates.
@@ -31,7 +31,7 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
 /** Returns the failure counts, followed by the facts. The counts are omitted if the finding has no test cases, or if its first fact already states them. */
 export function evidenceLines(finding: Finding): readonly string[] {
   const { inside: casesOfSuspects, facts } = finding.evidence;
-  const counts = evidenceWords(finding);
+  const counts = formatFailureCounts(finding);
   const shownFacts = facts.slice(0, MAX_FACTS);
   const hasTestCases = casesOfSuspects.of !== 0;
   return hasTestCases && facts[0] !== counts ? [counts, ...shownFacts] : shownFacts;
@@ -44,7 +44,7 @@ export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): 
 }
 
 /** Returns one numbered line for each likely cause, such as `1. The path of its endpoint is wrong: compare it with ...`. */
-export const likelyLines = ({ likely = [] }: Pick<Finding, 'likely'>): readonly string[] =>
+export const likelyCauseLines = ({ likely = [] }: Pick<Finding, 'likely'>): readonly string[] =>
   likely.map(({ cause, check }, index) => `${index + 1}. ${cause}: ${check}`);
 
 function expiryText({ expires, daysLeft }: Waived): string {
@@ -95,8 +95,8 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   if (!brief && finding.symptom !== null) add('symptom', SYMPTOM_WORDS[finding.symptom]);
   if (!brief && finding.layer !== null) add('layer', finding.layer);
   if (finding.fix !== null) add('fix', FIX_WORDS[finding.fix]);
-  if (alternativeWords(finding) !== '') add('alternative', alternativeWords(finding));
-  if (!brief) add('likely', ...likelyLines(finding));
+  if (formatOtherSuspects(finding) !== '') add('alternative', formatOtherSuspects(finding));
+  if (!brief) add('likely', ...likelyCauseLines(finding));
   add('first check', finding.firstCheck);
   addCommand('next', style.cyan(finding.next));
   addCommand('explain', `aisbf-check explain ${finding.id}`);

@@ -1,6 +1,6 @@
-import { failed, groupedBy } from '../judge/result-queries.js';
+import { groupedBy, isFailedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
-import { needsAddition } from './additions.js';
+import { lacksSettingOrPermission } from './additions.js';
 import { columnOf, type Grid, markOf, SHARED_COLUMNS } from './grid-data.js';
 import { plural } from './words.js';
 
@@ -9,7 +9,7 @@ import { plural } from './words.js';
  * with its result (`verdict`).
  */
 
-const isFailedOrInconclusive = (testCase: JudgedCase): boolean => failed(testCase) || testCase.verdict.status === 'unknown';
+const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
 
 /** Returns up to `max` names of nodes or checks that have failed or inconclusive test cases, the one with the most failures first. */
 function worstNames(
@@ -18,7 +18,7 @@ function worstNames(
   max: number,
 ): readonly string[] {
   return [...groupedBy(testCases.filter(isFailedOrInconclusive), nameOf)]
-    .map(([name, cases]) => ({ name, failures: cases.filter(failed).length }))
+    .map(([name, cases]) => ({ name, failures: cases.filter(isFailedCase).length }))
     .sort((a, b) => b.failures - a.failures)
     .slice(0, max)
     .map(({ name }) => name);
@@ -40,7 +40,7 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  */
 export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Grid {
   // Test cases that only lack a setting or a permission (an "addition") are reported elsewhere.
-  const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !needsAddition(testCase));
+  const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase));
   const usedColumns = new Set(testCases.map(columnOf));
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));
   // A test case that goes through the load balancer counts for no node.

@@ -5,7 +5,7 @@ import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
 import type { Assessment } from './assessment.js';
 import type { Document } from './document.js';
-import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand } from './finding-text.js';
 import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import type { ReportContext, Reporter } from './reporter.js';
@@ -36,7 +36,7 @@ function findingAnnotation(finding: Finding, { cluster, record }: Document): str
     ...explainedSpecLines(finding).map((line) => `spec: ${line}`),
     ...changeLines(finding.changes).map((line) => `changed: ${line}`),
     `cluster: ${cluster}`,
-    ...likelyLines(finding).map((line) => `likely: ${line}`),
+    ...likelyCauseLines(finding).map((line) => `likely: ${line}`),
     `first check: ${finding.firstCheck}`,
     `next: ${finding.next}`,
     ...(reproduce === undefined ? [] : [`reproduce: ${reproduce}`]),

@@ -1,4 +1,4 @@
-import { casesOf, groupedBy, passed } from '../judge/result-queries.js';
+import { casesOfCheck, groupedBy, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
@@ -40,7 +40,7 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   if (status === undefined) return undefined;
   const count = cases.filter(({ verdict }) => verdict.status === status).length;
   if (status === 'not-evaluated') {
-    const passedCount = cases.filter(passed).length;
+    const passedCount = cases.filter(isPassedCase).length;
     return { status, text: passedCount === 0 ? 'skipped' : `${MARKS.pass} ${passedCount}, ${count} skipped` };
   }
   const countText = status === 'pass' || cases.length === 1 ? '' : ` ${count} of ${cases.length}`;
@@ -49,11 +49,11 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
 
 /** Builds the table of results by check and node, which the terminal, Markdown and HTML reports render. */
 export function gridOf(view: RunView): Grid {
-  const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOf(view, id).length > 0);
+  const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOfCheck(view, id).length > 0);
   const usedColumns = new Set(view.cells.map(columnOf));
   const columns = [...view.ctx.cluster.nodes.map(({ id }) => id), ...SHARED_COLUMNS].filter((column) => usedColumns.has(column));
   const rows = checks.map((check) => {
-    const byColumn = groupedBy(casesOf(view, check), columnOf);
+    const byColumn = groupedBy(casesOfCheck(view, check), columnOf);
     return { check, marks: columns.map((column) => markOf(byColumn.get(column) ?? [])) };
   });
   return { columns: columns.map((name) => name.replace(/^\//, '')), rows };

@@ -2,7 +2,7 @@ import type { RunView } from '../judge/run-view.js';
 import { foldedGrid } from './folded-grid.js';
 import { type Grid, gridOf } from './grid-data.js';
 import { plainTable } from './plain-table.js';
-import { paintOf, type Style } from './style.js';
+import { colourForStatus, type Style } from './style.js';
 
 // Renders the "grid" for a terminal: a table with a row for each check and a column for each node. A "mark" is one result, such as `✓`.
 
@@ -12,7 +12,7 @@ function renderTable({ columns, rows }: Grid, style: Style): string {
   const colouredRows = rows.map(({ check, marks }) => {
     const texts = marks.map((mark) => {
       if (mark === undefined) return '';
-      const paint = paintOf(style, mark.status);
+      const paint = colourForStatus(style, mark.status);
       return paint(mark.text);
     });
     return [check, ...texts];

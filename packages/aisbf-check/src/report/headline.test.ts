@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aCheck, aFinding, judged, cluster as shop, viewOf } from '../../testing/report/a-view.js';
-import { undeclared } from '../checks/core/results.js';
+import { skippedForMissingSetting } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { Secret } from '../model/secret.js';
 import { buildDocument } from './build-document.js';
@@ -96,8 +96,8 @@ describe('coverage in the headline', () => {
     const cases = [
       green,
       routeGreen,
-      withResult(reach, undeclared('upstreamHeader', 'no header')),
-      withResult(write, undeclared('routes', 'no route')),
+      withResult(reach, skippedForMissingSetting('upstreamHeader', 'no header')),
+      withResult(write, skippedForMissingSetting('routes', 'no route')),
     ];
     expect(lineOf(cases)).toContain('Not tested: cache (add routes:), nodes behind the balancer (add entry.upstreamHeader:).');
   });
@@ -137,7 +137,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
     ],
     [
       'a declaration that is demanded',
-      withResult(cache, undeclared('routes', 'no route is declared')),
+      withResult(cache, skippedForMissingSetting('routes', 'no route is declared')),
       { require: ['shared-cache'] },
       'no route is declared; add routes: ["autoselect:chat-default"]. Add that line to the cluster file, or remove shared-cache from require.',
     ],

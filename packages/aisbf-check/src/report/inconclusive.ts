@@ -1,8 +1,8 @@
 import type { Check } from '../checks/core/check.js';
-import { isUndeclared } from '../checks/core/results.js';
+import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
-import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/policy/exit-code.js';
+import { requiredChecks, type UnmetCheck, unexplainedInconclusiveCases, unmetChecks } from '../diagnose/policy/exit-code.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 
@@ -65,7 +65,7 @@ function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunV
 function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]): string {
   const { cell, verdict } = testCase;
   // The cluster file lacks a setting. The reason, which is printed before the hint, quotes the line to add.
-  if (isUndeclared(verdict))
+  if (isSkippedForMissingSetting(verdict))
     return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
   const allow = missingPermissionOf(testCase, view, checks);
   if (allow !== undefined) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
@@ -80,7 +80,7 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
 }
 
 /** Describes a required check that has no test cases, because its id is unknown or because it does not apply to this cluster. */
-function describeUnmetCheck({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {
+function describeUnmetCheck({ check, why }: UnmetCheck, checks: readonly Check[]): Inconclusive {
   if (why === undefined) {
     const known = checks.map(({ id }) => id);
     return {
@@ -102,8 +102,8 @@ function describeUnmetCheck({ check, why }: Unmet, checks: readonly Check[]): In
  *
  * @param explained the ids of the test cases that a finding already explains
  */
-export function inconclusiveOf(view: RunView, checks: readonly Check[], explained: ReadonlySet<CaseId>): readonly Inconclusive[] {
-  const casesWithoutResult = openCases({ view, explained, checks });
+export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], explained: ReadonlySet<CaseId>): readonly Inconclusive[] {
+  const casesWithoutResult = unexplainedInconclusiveCases({ view, explained, checks });
   const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
   return [...new Set(requiredChecks(view, checks))].flatMap((check) => {
     const unmetCheck = unmetById.get(check);

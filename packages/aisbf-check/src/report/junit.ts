@@ -2,7 +2,7 @@ import type { TestCase, TestSuite } from 'junit-report-builder';
 import { acceptLine } from '../changes/against/acceptances.js';
 import type { Comparison } from '../changes/against/comparison.js';
 import { differenceText } from '../changes/against/differences.js';
-import { casesOf } from '../judge/result-queries.js';
+import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import type { SourceLocation, Spec } from '../model/spec.js';
@@ -156,7 +156,7 @@ export function renderJUnit(view: RunView, document: Document): string {
     const suite = report.testSuite().name(id).timestamp(view.record.started.at);
     suite.property('verdict', verdict);
     if (reason !== null) suite.property('reason', reason);
-    for (const judged of casesOf(view, id)) {
+    for (const judged of casesOfCheck(view, id)) {
       if (judged.verdict.status === 'not-applicable') continue;
       const spec = specOf(judged, view);
       if (spec === undefined) fillCheckTest(suite.testCase(), judged, view);

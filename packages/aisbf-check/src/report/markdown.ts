@@ -6,7 +6,7 @@ import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupSimilarCases } from './failing-cases.js';
-import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand } from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
@@ -16,8 +16,8 @@ import type { Reporter } from './reporter.js';
 import { singleNodeText } from './single-node.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { renderSpecsMarkdown } from './specs/spec-markdown.js';
-import { truncationOf } from './truncation.js';
-import { alternativeWords, FIX_WORDS, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
+import { truncationWarningOf } from './truncation.js';
+import { FIX_WORDS, formatOtherSuspects, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
 
 /** The most groups of failed tests that are listed. Further ones are only counted. */
 const MAX_GROUPS = 12;
@@ -40,8 +40,8 @@ function renderFinding(finding: Finding, record: string | null): string {
     ['symptom', symptom === null ? '' : SYMPTOM_WORDS[symptom]],
     ['layer', layer ?? ''],
     ['fix', fix === null ? '' : FIX_WORDS[fix]],
-    ['alternative', markdownText(alternativeWords(finding))],
-    ['likely', likelyLines(finding).map(markdownText).join('<br>')],
+    ['alternative', markdownText(formatOtherSuspects(finding))],
+    ['likely', likelyCauseLines(finding).map(markdownText).join('<br>')],
     ['first check', markdownText(firstCheck)],
     ['explain', `\`aisbf-check explain ${id}\``],
     ['reproduce', reproduce === undefined ? '' : `\`${reproduce}\``],
@@ -57,7 +57,7 @@ function renderFinding(finding: Finding, record: string | null): string {
 }
 
 function headlineText(view: RunView, document: Document): string {
-  const truncation = truncationOf(view);
+  const truncation = truncationWarningOf(view);
   if (truncation !== undefined) return `**${markdownText(truncation)}**`;
   const headline = headlineOf(document);
   return headline === undefined ? '' : markdownText(headline.text);

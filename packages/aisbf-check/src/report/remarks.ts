@@ -1,4 +1,4 @@
-import { readResponse } from '../contracts/reading.js';
+import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
@@ -14,7 +14,7 @@ const MAX_KINDS = 2;
 
 /** Describes the kind of a probe's failure, such as `HTTP 502 for GET /health on aisbf-1`. */
 function describeFailure({ question: request, outcome }: Observation): string {
-  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${readResponse(request, outcome).status}`;
+  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${interpretResponse(request, outcome).status}`;
   // Only requests to the stores have no destination.
   if (!('to' in request)) return `${result} from ${request.kind === 'redis' ? 'Redis' : 'MySQL'}`;
   const target = destinationName(request.to);

@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { curlOf } from '../diagnose/describe/curl.js';
-import { redisCommandOf, statementOf } from '../diagnose/describe/store-commands.js';
+import { curlCommandFor } from '../diagnose/describe/curl.js';
+import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { opensslCommandOf } from './openssl-command.js';
@@ -18,9 +18,9 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
   const cluster = clusterOf(judged, view);
   switch (request.kind) {
     case 'http':
-      return curlOf(request, cluster);
+      return curlCommandFor(request, cluster);
     case 'sql':
-      return `in MySQL: ${statementOf(request)}`;
+      return `in MySQL: ${sqlTextOf(request)}`;
     case 'redis':
       return redisCommandOf(request, cluster);
     case 'tls':
@@ -28,14 +28,14 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
     // A bracket probe reads a store before and after some requests (its stimuli). The command repeats one of those requests.
     case 'bracket': {
       const stimulus = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
-      return stimulus === undefined ? undefined : curlOf(stimulus, cluster);
+      return stimulus === undefined ? undefined : curlCommandFor(stimulus, cluster);
     }
     // A convergence probe makes changes, and its watchers poll until each change is visible. The command repeats one of the polls.
     case 'convergence': {
       const watchers = request.changes.flatMap((change) => change.watchers);
       const sent = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
       const toTarget = sent.find((step) => goesToTargetOf(step, judged));
-      return toTarget === undefined ? undefined : curlOf(toTarget, cluster);
+      return toTarget === undefined ? undefined : curlCommandFor(toTarget, cluster);
     }
   }
 }

@@ -1,11 +1,11 @@
 import { isPlainObject } from 'es-toolkit';
 import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
-import { isUndeclared } from '../checks/core/results.js';
-import { completionRoute, isUsageCount } from '../checks/scenarios/usage-rows.js';
-import { casesOf, judged } from '../judge/result-queries.js';
+import { isSkippedForMissingSetting } from '../checks/core/results.js';
+import { chatThatWritesUsage, isUsageCount } from '../checks/scenarios/usage-rows.js';
+import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import { isNarrowed } from '../record/gaps.js';
+import { isFilteredOrShard } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 
 // Finds the kinds of request that a run never sent, so that the report can list them as not covered.
@@ -40,7 +40,7 @@ const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
 /** Whether a route with a user-defined prompt was evaluated through this entry. */
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
-  const casesWithResult = casesOf(view, 'route-matrix').filter((testCase) => judged(testCase));
+  const casesWithResult = casesOfCheck(view, 'route-matrix').filter((testCase) => isConclusive(testCase));
   return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
 }
 
@@ -62,7 +62,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
   {
     area: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
-    applies: ({ view }) => casesOf(view, 'request-size').some(({ verdict: result }) => !isUndeclared(result)),
+    applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ verdict: result }) => !isSkippedForMissingSetting(result)),
   },
   {
     area: 'long responses',
@@ -76,7 +76,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
     area: 'streams',
     isTested: anySent(({ chat }) => chat?.stream === true),
     applies: hasChats,
-    lacks: (view) => casesOf(view, 'streaming').length === 0 && 'streaming',
+    lacks: (view) => casesOfCheck(view, 'streaming').length === 0 && 'streaming',
   },
   {
     area: 'chat contents',
@@ -88,7 +88,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
     area: 'usage rows',
     isTested: countsUsage,
     applies: (traffic) => hasChats(traffic) && traffic.view.ctx.cluster.mysql !== undefined,
-    lacks: ({ ctx }) => completionRoute(ctx) === undefined && 'directRoute',
+    lacks: ({ ctx }) => chatThatWritesUsage(ctx) === undefined && 'directRoute',
   },
 ];
 
@@ -104,7 +104,7 @@ function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
 
 /** Lists the kinds of request that the run did not send, directly or through the balancer. Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
-  if (isNarrowed(view.record.started) || view.record.started.shard !== undefined) return [];
+  if (isFilteredOrShard(view.record.started) || view.record.started.shard !== undefined) return [];
   const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
   return REQUEST_FORMS.flatMap(({ area, isTested, applies = () => true, lacks }) => {
     const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));

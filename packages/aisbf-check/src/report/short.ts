@@ -6,9 +6,9 @@ import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
 import type { Reporter } from './reporter.js';
-import { singleNodeOf } from './single-node.js';
+import { singleNodeWarningOf } from './single-node.js';
 import { terminalText } from './terminal-text.js';
-import { truncationOf } from './truncation.js';
+import { truncationWarningOf } from './truncation.js';
 import { plural } from './words.js';
 
 const MAX_LINES = 12;
@@ -48,7 +48,7 @@ function versionsLine({ record: { started, decided: detected } }: RunView, docum
  */
 export function renderShort(view: RunView, document: Document): string {
   const [first, ...others] = document.findings.filter(({ waived }) => waived === null);
-  const truncation = truncationOf(view);
+  const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
   const details = first === undefined ? [] : findingLines(first);
@@ -67,7 +67,7 @@ export function renderShort(view: RunView, document: Document): string {
     ...footer,
   ];
   // If the run tested only one node, the first line gets a label that says so.
-  const singleNode = singleNodeOf(view);
+  const singleNode = singleNodeWarningOf(view);
   if (singleNode !== undefined) lines[0] = `${lines[0]} [${singleNode.label}]`;
   return terminalText(`${lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n')}\n`);
 }

@@ -33,7 +33,7 @@ export interface SingleNode {
 }
 
 /** Returns a warning if the run probed only one node. Most cluster failures are differences between nodes, which such a run cannot find. */
-export function singleNodeOf(view: RunView): SingleNode | undefined {
+export function singleNodeWarningOf(view: RunView): SingleNode | undefined {
   const { cluster } = view.ctx;
   const [node, second] = probedNodes(cluster);
   if (node === undefined || second !== undefined) return undefined;
@@ -50,6 +50,6 @@ export function singleNodeOf(view: RunView): SingleNode | undefined {
 
 /** Returns the warning as one paragraph, or an empty string if several nodes were probed. */
 export function singleNodeText(view: RunView): string {
-  const single = singleNodeOf(view);
+  const single = singleNodeWarningOf(view);
   return single === undefined ? '' : `[${single.label}] ${single.advice}`;
 }

@@ -25,7 +25,7 @@ export function styleOf(color: boolean): Style {
 }
 
 /** Returns the colour function for a result status. */
-export const paintOf = (style: Style, status: ResultStatus): Formatter => {
+export const colourForStatus = (style: Style, status: ResultStatus): Formatter => {
   if (status === 'pass') return style.green;
   if (status === 'fail') return style.red;
   return status === 'unknown' ? style.yellow : style.dim;

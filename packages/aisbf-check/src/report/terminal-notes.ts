@@ -1,7 +1,7 @@
 import { groupedBy } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { spentBy } from '../record/spent.js';
-import { needsAddition } from './additions.js';
+import { lacksSettingOrPermission } from './additions.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import { EVERY_IDENTITY } from './coverage-summary.js';
 import type { Document } from './document.js';
@@ -29,7 +29,7 @@ export function renderSkipped(view: RunView, { verdict, inconclusive }: Document
   const skipped = view.cells.filter(({ verdict: result }) => result.status === 'not-evaluated');
   // Other sections cover the tests that need an added setting or permission, the user's own specs, and the inconclusive checks.
   const unreported = skipped
-    .filter((testCase) => !needsAddition(testCase) && !isSpecCase(testCase))
+    .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
     .filter(({ cell: testCase }) => !inconclusive.some(({ check }) => check === testCase.check));
   const [check, ...others] = groupedBy(unreported, ({ cell: testCase }) => testCase.check).keys();
   if (check === undefined) return '';

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { RunView } from '../judge/run-view.js';
-import { type Addition, additionsOf } from './additions.js';
+import { type Addition, suggestedAdditionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import { renderComparison } from './comparison/comparison-terminal.js';
 import type { Document } from './document.js';
@@ -9,7 +9,7 @@ import { findingHeadline, renderFinding, reproduceCommand } from './finding-text
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
-import { singleNodeOf } from './single-node.js';
+import { singleNodeWarningOf } from './single-node.js';
 import { renderSpecFailures, renderSpecList } from './specs/spec-terminal.js';
 import { type Style, styleOf } from './style.js';
 import {
@@ -25,7 +25,7 @@ import {
   renderSkipped,
 } from './terminal-notes.js';
 import { terminalText } from './terminal-text.js';
-import { truncationOf } from './truncation.js';
+import { truncationWarningOf } from './truncation.js';
 import { LEGEND } from './words.js';
 import { wrap } from './wrap.js';
 
@@ -108,11 +108,11 @@ function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { styl
 /** Renders the headline and the findings. If the record is truncated, the headline says that instead of the result. */
 function renderResult(report: Report, { full, brief }: Detail): string {
   const { view, document, style, width } = report;
-  const truncation = truncationOf(view);
+  const truncation = truncationWarningOf(view);
   const omitsAdvice = true;
   const headline = truncation === undefined ? headlineOf(document, omitsAdvice) : ({ word: 'TRUNCATED', text: truncation } as const);
   // If the run tested only one node, the first line gets a label that says so. A failed run has no headline, so it begins with a finding.
-  const singleNode = singleNodeOf(view);
+  const singleNode = singleNodeWarningOf(view);
   const label = singleNode === undefined || truncation !== undefined ? '' : `[${singleNode.label}] `;
   const waivedLast = document.findings.toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null));
   const findings = waivedLast.map((finding, index) => {
@@ -143,7 +143,7 @@ const renderNotes = ({ view, document, style, width }: Report): string =>
   );
 
 function renderEnd({ view, document, additions, style, width }: Report): string {
-  const singleNode = singleNodeOf(view);
+  const singleNode = singleNodeWarningOf(view);
   const isCompleteRun = document.shard === undefined && document.truncated === undefined;
   const hasPassed = document.verdict === 'pass' && isCompleteRun;
   return lines(
@@ -218,7 +218,7 @@ function renderAll(report: Report): string {
 /** Renders the default text report: the result and the findings, the table of checks by node, and suggestions to test more. The text ends with a newline. */
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
-  const report = { view, document, additions: additionsOf(view), style: styleOf(options.color), width };
+  const report = { view, document, additions: suggestedAdditionsOf(view), style: styleOf(options.color), width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }
 

@@ -2,7 +2,7 @@ import type { RunView } from '../judge/run-view.js';
 import { plural } from './words.js';
 
 /** Returns the warning with which a report begins if the run was killed and its record is truncated. An interrupted run that ended cleanly gets none. */
-export function truncationOf({ record, cells: testCases }: RunView): string | undefined {
+export function truncationWarningOf({ record, cells: testCases }: RunView): string | undefined {
   if (record.ended !== undefined) return undefined;
   if (record.planned === undefined) return 'The run record has no end and no plan: the run was killed at its start. Nothing was judged.';
   const withoutResult = testCases.filter(({ verdict: { status } }) => status === 'not-evaluated' || status === 'unknown').length;

@@ -42,13 +42,13 @@ export function suspectWords(suspects: Finding['culprits']): string {
 }
 
 /** Lists the other suspects that could explain the failures, or returns ''. The whole cluster is omitted, because it could explain any failure. */
-export function alternativeWords({ rivals: alternatives }: Finding): string {
+export function formatOtherSuspects({ rivals: alternatives }: Finding): string {
   const specific = alternatives.filter((suspects) => suspects.some(({ factor: kind }) => kind !== 'everything'));
   return describeAlternatives(specific, suspectWords);
 }
 
 /** Returns the sentence that says how many tests failed at a finding's suspects, and how many failed elsewhere. */
-export function evidenceWords({ culprits: suspects, evidence }: Finding): string {
+export function formatFailureCounts({ culprits: suspects, evidence }: Finding): string {
   const [firstFact] = evidence.facts;
   // The diagnosis may already have written this sentence as the first fact.
   if (firstFact !== undefined && leadsWithCounts(evidence, suspects)) return firstFact;

@@ -17,7 +17,7 @@ import { healthy, stored } from '../../testing/stored/records.js';
 import { rerun } from '../../testing/stored/rerun.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { RunRecord } from '../record/events.js';
-import { additionsOf } from '../report/additions.js';
+import { suggestedAdditionsOf } from '../report/additions.js';
 import { assessOnItsDay } from './assess.js';
 
 interface Choice {
@@ -100,7 +100,7 @@ describe.each(CHOICES)('$name', (choice) => {
 it('a cluster without authentication is not told to add a user', () => {
   const checks = checksNamed('same-user-config');
   const labelsFor = (cluster: Partial<Cluster>) =>
-    additionsOf(assessOnItsDay(rerun({ checks, cluster }).record, checks).view).map(({ label }) => label);
+    suggestedAdditionsOf(assessOnItsDay(rerun({ checks, cluster }).record, checks).view).map(({ label }) => label);
   expect(labelsFor({ identities: [] })).toEqual(['a test user']);
   expect(labelsFor({ identities: [], authentication: false })).toEqual([]);
 });

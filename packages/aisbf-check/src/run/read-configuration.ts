@@ -1,4 +1,4 @@
-import { snapshotOf } from '../changes/against/snapshot.js';
+import { configurationSnapshotOf } from '../changes/against/snapshot.js';
 import { type CheckContext, defineCheck } from '../checks/core/check.js';
 import { attempt, type Judging, observe, observeAll, together } from '../checks/core/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../checks/core/nodes.js';
@@ -9,7 +9,7 @@ import { asNobody, getRequest, toNode } from '../checks/probes/http.js';
 import { redisRequest } from '../checks/probes/redis.js';
 import { watchRequest } from '../checks/redis-health/watch.js';
 import { nodeEndpoint } from '../checks/scenarios/endpoint.js';
-import { ownerRequest } from '../checks/scenarios/token-owner.js';
+import { tokenOwnerRequest } from '../checks/scenarios/token-owner.js';
 import { inventoryRequests } from '../checks/shared-database/schema.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { ConfigurationSnapshot } from '../model/configuration-snapshot.js';
@@ -41,7 +41,7 @@ const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
   settingsRequest,
   connectionsRequest('first'),
   ...inventoryRequests(ctx),
-  ...userIdentities(ctx.cluster).map((user) => ownerRequest(ctx, user)),
+  ...userIdentities(ctx.cluster).map((user) => tokenOwnerRequest(ctx, user)),
 ];
 
 function* readStores(ctx: CheckContext): Judging<void> {
@@ -81,5 +81,5 @@ export async function readConfiguration(
   const readOnly = { ...cluster, allow: [] };
   // `disambiguate: false` keeps the run from repeating failed test cases.
   const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configuration, migrationLevel], disambiguate: false });
-  return snapshotOf(view);
+  return configurationSnapshotOf(view);
 }

@@ -1,5 +1,5 @@
 import type { Check } from '../checks/core/check.js';
-import { checksFor } from '../checks/own/load-own-checks.js';
+import { loadBuiltInAndOwnChecks } from '../checks/own/load-own-checks.js';
 import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
@@ -129,7 +129,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
   const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
   // If the caller passes checks, the full list is not loaded. Unknown ids in `require` are then reported in the result instead of as a warning.
-  const availableChecks = checks === undefined ? await checksFor(file) : undefined;
+  const availableChecks = checks === undefined ? await loadBuiltInAndOwnChecks(file) : undefined;
   const knownCheckIds = availableChecks?.map(({ id }) => id);
   const loaded = await loadCluster(file, { ...env }, knownCheckIds, (problem) => onWarning?.(formatProblem(problem, file)));
   const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;

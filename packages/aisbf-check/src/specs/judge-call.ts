@@ -3,9 +3,9 @@ import { attempt, type Judging, observe } from '../checks/core/judging.js';
 import { pass } from '../checks/core/results.js';
 import { withoutResponse } from '../checks/core/without-response.js';
 import { timeoutsOf } from '../checks/probes/request-timeouts.js';
-import { chatResult } from '../checks/scenarios/chat-result.js';
+import { sendAndJudgeChat } from '../checks/scenarios/chat-result.js';
 import { capturedValue } from '../contracts/captured-value.js';
-import { exchangeOf, hasResponse, type Responded } from '../contracts/exchange.js';
+import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -15,7 +15,7 @@ import { evaluateCompletion } from './expect/chat-assertions.js';
 import { type Evaluation, mismatch } from './expect/mismatch.js';
 import { evaluateResponse } from './expect/response-assertions.js';
 import { evaluateStatus } from './expect/status.js';
-import { accountOf, failedLogin } from './send/login.js';
+import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
@@ -44,9 +44,9 @@ function resultWithoutResponse(call: StepCall, request: ProbeRequest, observatio
 
 /** Logs in if the step is sent as a dashboard account. Returns the result of a failed login, and otherwise undefined. */
 function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
-  const account = isStoreAction(call.step.action) ? undefined : accountOf(call.ctx, call.identity);
+  const account = isStoreAction(call.step.action) ? undefined : dashboardAccountOf(call.ctx, call.identity);
   if (account === undefined) return undefined;
-  const login = yield* failedLogin(call.ctx, account, call.to);
+  const login = yield* logInAndReturnFailure(call.ctx, account, call.to);
   if (login === undefined) return undefined;
   const observation = yield* observe(login);
   const { status } = exchangeOf(login, observation).reading;
@@ -74,11 +74,14 @@ function failedProvidersOf(request: HttpRequest, observation: Observation): Spec
 }
 
 /** Returns `base`, a passed result that names the node and provider of a response. For a failed chat, `chatCode` is the failure code. */
-function* describeExchange({ ctx }: StepCall, { request, http }: Responded): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
+function* describeExchange(
+  { ctx }: StepCall,
+  { request, http }: ExchangeWithResponse,
+): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
   const servedNode = http.servedBy?.node;
   const base = pass(NO_REASON, [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
   if (request.chat === undefined || request.chat.isOtherInference === true) return { base };
-  const { status, code, data } = yield* chatResult(ctx, request);
+  const { status, code, data } = yield* sendAndJudgeChat(ctx, request);
   const { failedProviders: _listedInResponse, ...chatData } = data;
   return { base: { ...base, data: { ...base.data, ...chatData } }, ...(status !== 'pass' && { chatCode: code }) };
 }

@@ -1,11 +1,11 @@
 import { uniq } from 'es-toolkit';
 import type { CheckContext } from '../checks/core/check.js';
-import { allowed, identityOf, testUserOf } from '../checks/core/nodes.js';
+import { identityOf, isEffectAllowed, testUserOf } from '../checks/core/nodes.js';
 import { needMissing, notEvaluated } from '../checks/core/results.js';
 import { whyChangesAreForbidden } from '../checks/scenarios/convergence.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
-import { accountOf } from './send/login.js';
+import { dashboardAccountOf } from './send/login.js';
 
 // Decides whether a spec (a test that the user wrote) may run. Each step has an effect: `read`, `mutates` (changes the cluster) or
 // `spends` (calls a paid provider). The last two need the user's permission.
@@ -15,7 +15,7 @@ export const allStepsOf = ({ steps, cleanup }: Spec): readonly SpecStep[] => [..
 export const changesCluster = (spec: Spec): boolean => allStepsOf(spec).some(({ effect }) => effect === 'mutates');
 
 export const usernameOf = (ctx: CheckContext, identity: string): string | undefined =>
-  (identityOf(ctx.cluster, identity) ?? accountOf(ctx, identity))?.username;
+  (identityOf(ctx.cluster, identity) ?? dashboardAccountOf(ctx, identity))?.username;
 
 /** Only the dedicated test user may change the cluster. The loader checks this for spec files, but a program can build a spec itself. */
 function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): boolean {
@@ -30,7 +30,7 @@ export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): Spec
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
   // Reverse alphabetical order lists `spends` before `mutates`.
   const missing = uniq(allStepsOf(spec).map(({ effect }) => effect))
-    .filter((effect) => !allowed(ctx, effect))
+    .filter((effect) => !isEffectAllowed(ctx, effect))
     .toSorted()
     .toReversed();
   // The code `withheld` means that a safety rule kept the requests from being sent.

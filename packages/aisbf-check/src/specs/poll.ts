@@ -1,5 +1,5 @@
 import type { Judging } from '../checks/core/judging.js';
-import { pauseAfter } from '../checks/core/retries.js';
+import { pauseMsAfterPolls } from '../checks/core/retries.js';
 import type { SpecStep } from '../model/spec.js';
 import { type CallResult, withEvaluation } from './call-result.js';
 import { undecided } from './expect/mismatch.js';
@@ -15,7 +15,7 @@ const SENDING_TOLERANCE_MS = 500;
 /** Returns the pause in milliseconds before a poll. It is long enough to keep the number of polls within `MAX_POLLS`. */
 function pauseBefore(poll: number, { effect, withinMs = 0 }: SpecStep): number {
   if (effect === 'spends') return Math.ceil(withinMs / MAX_POLLS.spends);
-  return Math.max(pauseAfter(poll), Math.ceil(withinMs / MAX_POLLS.cheap));
+  return Math.max(pauseMsAfterPolls(poll), Math.ceil(withinMs / MAX_POLLS.cheap));
 }
 
 /** Returns the maximum number of times that a step is sent to one target. */

@@ -1,7 +1,7 @@
 import { isEqual } from 'es-toolkit';
 import type { CheckContext } from '../checks/core/check.js';
 import { type Judging, together } from '../checks/core/judging.js';
-import { shared } from '../checks/core/shared.js';
+import { sharedAcrossCases } from '../checks/core/shared.js';
 import { type Comparison, compareValues } from '../checks/scenarios/agreement/compare.js';
 import { structuralDiff } from '../checks/scenarios/agreement/structural-diff.js';
 import { jsonIn } from '../contracts/captured-value.js';
@@ -40,7 +40,7 @@ interface ComparedStep {
 }
 
 /** Sends the step to every node and groups the values. Tests with the same requests share the result, which avoids quadratic work. */
-const comparisonOf = shared(
+const comparisonOf = sharedAcrossCases(
   ({ call, expression }: ComparedStep) => JSON.stringify([call.id, call.identity, expression]),
   function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
     const values = yield* together(

@@ -1,5 +1,5 @@
 import type { Cluster, Route } from '../cluster-file/cluster.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
@@ -28,7 +28,7 @@ function checksOfRoute({ expect }: Route): readonly string[] {
 }
 
 /** Maps the name of each short form to the ids of the checks that test it. The map is computed once for each cluster. */
-export const checksByShortForm = oncePer(
+export const checksByShortForm = memoizePerObject(
   ({ routes, consistency }: Cluster): ReadonlyMap<string, readonly string[]> =>
     new Map([
       ...routes.map((route) => [routeSpecName(route.id), checksOfRoute(route)] as const),

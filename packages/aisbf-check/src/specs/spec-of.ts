@@ -1,9 +1,9 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import { SPECS_CHECK, type Spec } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
-const specsByName = oncePer(({ specs = [] }: Cluster) => new Map(specs.map((spec) => [spec.name, spec])));
+const specsByName = memoizePerObject(({ specs = [] }: Cluster) => new Map(specs.map((spec) => [spec.name, spec])));
 
 /** Returns the spec (a test that the user wrote) that a test case runs, or undefined for a test case of a built-in check. */
 export const specOf = (cluster: Cluster, { check, part: specName = '' }: TestCase): Spec | undefined =>

@@ -1,5 +1,5 @@
 import type { Limits } from '../cluster-file/cluster.js';
-import { chatTimeouts, LATENCY_MARGIN_MS, plainTimeouts } from '../cluster-file/timeouts.js';
+import { chatTimeouts, LATENCY_MARGIN_MS, nonChatTimeouts } from '../cluster-file/timeouts.js';
 import type { SpecStep } from '../model/spec.js';
 
 /** Returns the latency limits, in milliseconds, that a step of a spec (a test that the user wrote) expects. */
@@ -21,6 +21,6 @@ export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
   if (timeoutMs !== undefined || latencyLimitsMs.length === 0) return timeoutMs;
   const neededMs = Math.max(...latencyLimitsMs) + LATENCY_MARGIN_MS;
   const callsProvider = effect === 'spends';
-  const { headersTimeoutMs } = callsProvider ? chatTimeouts(limits, []) : plainTimeouts(limits);
+  const { headersTimeoutMs } = callsProvider ? chatTimeouts(limits, []) : nonChatTimeouts(limits);
   return neededMs > headersTimeoutMs.ms ? neededMs : undefined;
 }

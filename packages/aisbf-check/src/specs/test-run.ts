@@ -4,7 +4,7 @@ import { toNode } from '../checks/probes/http.js';
 import { capturedValue } from '../contracts/captured-value.js';
 import { destinationName, digest } from '../model/key.js';
 import { omitUndefined } from '../model/omit-undefined.js';
-import { oncePer } from '../model/once.js';
+import { memoizePerObject } from '../model/once.js';
 import type { Destination } from '../model/probe-request.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';
@@ -16,8 +16,8 @@ import { allStepsOf, changesCluster, usernameOf } from './permissions.js';
 import { poll } from './poll.js';
 import { judgeOnTarget } from './same-on-all-nodes.js';
 import { pathOf } from './send/http-request.js';
-import { accountOf, failedLogin } from './send/login.js';
-import { reloadAfter, sendReload } from './send/reload.js';
+import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
+import { planReloadAfter, sendReload } from './send/reload.js';
 import type { SpecTest, StepCall } from './step-call.js';
 import { timeLimitsOf, timeoutOf } from './step-timeout.js';
 import { stepTargets } from './targets.js';
@@ -27,13 +27,15 @@ import { type Variables, variablesIn } from './variables.js';
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
 
 /** Returns the names of the `{{variables}}` that a step uses. It skips `at`, the source position, which quotes a line of the file. */
-const variablesOf = oncePer(({ action, expect }: SpecStep) => variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]));
+const variablesOf = memoizePerObject(({ action, expect }: SpecStep) =>
+  variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]),
+);
 
 /**
  * A plain spec has one step, changes nothing, and sends the same request to every target.
  * Its tests can therefore share their responses, for example to compare the nodes with each other.
  */
-export const isPlain = oncePer(
+export const isSingleStepReadSpec = memoizePerObject(
   (spec: Spec): boolean =>
     allStepsOf(spec).length === 1 &&
     !changesCluster(spec) &&
@@ -55,7 +57,7 @@ export class TestRun {
     const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));
     this.#test = test;
     // The id becomes part of the request keys. Tests with the same id share their responses, because equal requests are sent only once.
-    this.#id = isPlain(spec) ? `${spec.name}, attempt ${attempt}` : testId;
+    this.#id = isSingleStepReadSpec(spec) ? `${spec.name}, attempt ${attempt}` : testId;
     this.#initialVariables = {
       ...(usesUnique && { unique: digest([ctx.seed, testId]) }),
       ...(redis && { cachePrefix: redis.cachePrefix, responsePrefix: redis.responsePrefix }),
@@ -71,17 +73,17 @@ export class TestRun {
   *logIn(): Judging<void> {
     const { ctx, spec, identity, origin } = this.#test;
     const logins = allStepsOf(spec).flatMap((step) => {
-      const account = accountOf(ctx, step.as ?? identity);
-      return account === undefined ? [] : stepTargets(ctx, step, origin).map((to) => failedLogin(ctx, account, to));
+      const account = dashboardAccountOf(ctx, step.as ?? identity);
+      return account === undefined ? [] : stepTargets(ctx, step, origin).map((to) => logInAndReturnFailure(ctx, account, to));
     });
-    const reload = reloadAfter(this.#test);
-    const forReload = reload?.nodes.map((node) => failedLogin(ctx, reload.account, toNode(node))) ?? [];
+    const reload = planReloadAfter(this.#test);
+    const forReload = reload?.nodes.map((node) => logInAndReturnFailure(ctx, reload.account, toNode(node))) ?? [];
     yield* together([...logins, ...forReload]);
   }
 
   /** Makes the nodes reload the test user's configuration, so that their caches forget what the test created and deleted. */
   *reloadTestUser(): Judging<void> {
-    const reload = reloadAfter(this.#test);
+    const reload = planReloadAfter(this.#test);
     if (reload !== undefined && this.hasSent) yield* sendReload(this.#test.ctx, reload, this.#id);
   }
 

@@ -2,7 +2,7 @@ import type { Check, CheckContext } from '../../src/checks/core/check.js';
 import { CheckDriver, replay } from '../../src/checks/core/check-driver.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Responses } from '../../src/checks/core/judging.js';
-import { notSent } from '../../src/checks/core/not-sent.js';
+import { notSentPlaceholder } from '../../src/checks/core/not-sent.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
@@ -12,7 +12,7 @@ export const nothing: Responses = { get: () => undefined, all: () => [] };
 
 /** Evaluates one test case of a check against these responses, as `judge RECORD` does. A probe without a response counts as not sent. */
 export const judged = (check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses): TestResult =>
-  replay(judgeCase(check, testCase, ctx), responses, notSent).value;
+  replay(judgeCase(check, testCase, ctx), responses, notSentPlaceholder).value;
 
 /** Returns the probes that a test case of a check would send next, given the responses so far. */
 export function wanted(check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses = nothing): readonly ProbeRequest[] {

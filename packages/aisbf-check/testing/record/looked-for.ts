@@ -1,7 +1,7 @@
 import type { Check, CheckContext } from '../../src/checks/core/check.js';
 import type { Judging } from '../../src/checks/core/judging.js';
 import { allChecks } from '../../src/checks/registry.js';
-import { oncePer } from '../../src/model/once.js';
+import { memoizePerObject } from '../../src/model/once.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { RunRecord } from '../../src/record/events.js';
 import type { Document } from '../../src/report/document.js';
@@ -40,7 +40,7 @@ export interface Judged {
 }
 
 /** Evaluates a stored run record with the current checks, and notes which of its probes they request. The result is cached. */
-export const judged = oncePer((record: RunRecord): Judged => {
+export const judged = memoizePerObject((record: RunRecord): Judged => {
   const keys = new ProbeKeys();
   const noted = allChecks.map((check): Check => ({ ...check, judge: (cell, ctx) => collectProbeKeys(check.judge(cell, ctx), keys) }));
   const { view, document } = assessOnItsDay(record, noted);

@@ -2,7 +2,7 @@ import type { Check, CheckContext } from '../../src/checks/core/check.js';
 import { CheckDriver } from '../../src/checks/core/check-driver.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Responses } from '../../src/checks/core/judging.js';
-import { notSent } from '../../src/checks/core/not-sent.js';
+import { notSentPlaceholder } from '../../src/checks/core/not-sent.js';
 import { allChecks } from '../../src/checks/registry.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
@@ -47,7 +47,7 @@ function observe(cases: readonly PlannedCase[], ctx: CheckContext, startedMs: nu
       one.kind === 'bracket' ? [...one.stimuli, one] : [one],
     )) {
       if (byKey.has(question.key)) continue;
-      let edited: Observation = { ...notSent(question), attempt: 1, round };
+      let edited: Observation = { ...notSentPlaceholder(question), attempt: 1, round };
       for (const edit of edits) edited = { ...edited, ...edit(edited) };
       byKey.set(question.key, { ...edited, at: new Date(startedMs + edited.atMs).toISOString() });
     }

@@ -1,6 +1,6 @@
 import { groupBy } from 'es-toolkit';
 import type { Observation, Outcome } from '../../src/model/observation.js';
-import { oncePer } from '../../src/model/once.js';
+import { memoizePerObject } from '../../src/model/once.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { type Edit, http, instead, patched } from './edits.js';
@@ -15,7 +15,7 @@ function signatureOf(request: ProbeRequest): string {
   return JSON.stringify([request.key, model, chat?.variant, chat?.stream, fresh, pauseMs]).replaceAll(/[0-9a-f]{10,}/g, '');
 }
 
-const bySignature = oncePer(
+const bySignature = memoizePerObject(
   ({ observations }: RunRecord) => new Map(Object.entries(groupBy(observations, (one) => signatureOf(one.question)))),
 );
 

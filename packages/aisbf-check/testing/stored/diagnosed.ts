@@ -4,7 +4,7 @@ import { diagnoseFully } from '../../src/diagnose/diagnose.js';
 import { judgeRecord } from '../../src/judge/judge.js';
 import type { RunView } from '../../src/judge/run-view.js';
 import type { Finding } from '../../src/model/finding.js';
-import { oncePer } from '../../src/model/once.js';
+import { memoizePerObject } from '../../src/model/once.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { type RerunOptions, rerun } from './rerun.js';
 
@@ -13,7 +13,7 @@ export type Diagnosed = ReturnType<typeof diagnoseFully> & { readonly view: RunV
 const diagnose = (view: RunView): Diagnosed => ({ view, ...diagnoseFully(view, new Date(view.record.started.at)) });
 
 /** Evaluates and diagnoses a stored run record, with the clock set to the start of that run. */
-export const diagnosed = oncePer((record: RunRecord): Diagnosed => diagnose(judgeRecord(record, allChecks, contractOf)));
+export const diagnosed = memoizePerObject((record: RunRecord): Diagnosed => diagnose(judgeRecord(record, allChecks, contractOf)));
 
 /** Runs the checks against edited responses of a stored record (see {@link rerun}), and diagnoses the results. */
 export function diagnosedRerun(options: RerunOptions): Diagnosed {

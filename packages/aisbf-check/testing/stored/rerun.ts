@@ -2,7 +2,7 @@ import type { Check, CheckContext } from '../../src/checks/core/check.js';
 import { CheckDriver } from '../../src/checks/core/check-driver.js';
 import { judgeCase } from '../../src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../src/checks/core/judging.js';
-import { notSent } from '../../src/checks/core/not-sent.js';
+import { notSentPlaceholder } from '../../src/checks/core/not-sent.js';
 import { allChecks } from '../../src/checks/registry.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
@@ -74,7 +74,7 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
   let [round, nowMs] = [0, 0];
   const storeResponse = (question: ProbeRequest, sentMs: number): void => {
     const atMs = sentMs + ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
-    const found = stored.same(question) ?? { ...(stored.alike(question) ?? notSent(question)), atMs };
+    const found = stored.same(question) ?? { ...(stored.alike(question) ?? notSentPlaceholder(question)), atMs };
     let edited: Observation = { ...found, question, round };
     for (const edit of edits) edited = { ...edited, ...edit(edited) };
     byKey.set(question.key, { ...edited, at: new Date(startedMs + edited.atMs).toISOString() });

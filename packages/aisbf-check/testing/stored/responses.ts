@@ -1,5 +1,5 @@
 import type { Observation } from '../../src/model/observation.js';
-import { oncePer } from '../../src/model/once.js';
+import { memoizePerObject } from '../../src/model/once.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { RunRecord } from '../../src/record/events.js';
 
@@ -33,7 +33,7 @@ export interface StoredResponses {
   alike(request: ProbeRequest): Observation | undefined;
 }
 
-export const responsesIn = oncePer(({ observations }: RunRecord): StoredResponses => {
+export const responsesIn = memoizePerObject(({ observations }: RunRecord): StoredResponses => {
   const likeness = (request: ProbeRequest): string => JSON.stringify(likenessOf(request));
   const byKey = new Map(observations.map((one) => [one.question.key, one]));
   const byLikeness = new Map(observations.filter(({ outcome }) => outcome.kind !== 'withheld').map((one) => [likeness(one.question), one]));

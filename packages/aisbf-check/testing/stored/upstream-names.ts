@@ -1,5 +1,5 @@
 import { omit, once } from 'es-toolkit';
-import { balancerRoots } from '../../src/checks/scenarios/balancer-roots.js';
+import { balancerRootRequests } from '../../src/checks/scenarios/balancer-roots.js';
 import type { HttpRequest } from '../../src/model/probe-request.js';
 import { type Edit, http, httpOf, patched } from './edits.js';
 import { healthy } from './records.js';
@@ -8,7 +8,7 @@ import { rewritten } from './store-responses.js';
 
 /** These edits of the stored healthy run set the upstream that served each `GET /`, so that no test depends on what the balancer chose. */
 
-const turns = once(() => balancerRoots(contextOf()).map(({ key }) => key));
+const turns = once(() => balancerRootRequests(contextOf()).map(({ key }) => key));
 
 /** The fallback response for requests from other client addresses, which a healthy run never sends. */
 const rootOfNode = once(() => {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { type Behaviour, behaviourSchema, nearestKind } from '../upstreams/behaviour.js';
+import { type Behaviour, behaviourSchema, closestBehaviourKind } from '../upstreams/behaviour.js';
 
 /** One `--behave` option, which tells the fake AI providers how to respond. Without `provider`, it applies to every provider. */
 export interface ProviderBehaviour {
@@ -25,8 +25,8 @@ export function readBehaviour(text: string): ProviderBehaviour {
   const [, provider, kind = '', value] = /^(?:([^=:]+)=)?([^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const { data } = behaviourSchema.safeParse(toBehaviourInput(kind, value));
   if (data === undefined) {
-    const isMisspelt = /^[a-z]/i.test(kind) && nearestKind(kind) !== kind;
-    throw new InvalidArgumentError(`It is not a known behaviour.${isMisspelt ? ` Did you mean ${nearestKind(kind)}?` : ''}`);
+    const isMisspelt = /^[a-z]/i.test(kind) && closestBehaviourKind(kind) !== kind;
+    throw new InvalidArgumentError(`It is not a known behaviour.${isMisspelt ? ` Did you mean ${closestBehaviourKind(kind)}?` : ''}`);
   }
   return { provider, behaviour: data };
 }

@@ -1,11 +1,11 @@
 // The types of the conformance tests, which compare the responses of a node with those recorded from AISBF releases.
 
 /** The token that a request carries: none (`nobody`), an unknown one (`stranger`), a global one, or a user's token from the database. */
-export type Asker = 'nobody' | 'stranger' | 'global' | 'user';
+export type CallerKind = 'nobody' | 'stranger' | 'global' | 'user';
 
 /** One request. `{username}` in the path stands for the user's name. */
 export interface Request {
-  readonly as: Asker;
+  readonly as: CallerKind;
   readonly path: string;
   /** The default is GET, or POST if there is a body. */
   readonly method?: 'GET' | 'POST' | 'HEAD' | 'OPTIONS';

@@ -1,5 +1,5 @@
 import { type Dispatcher, request } from 'undici';
-import type { Asker, Behaviour, Reply, Request } from './behaviour.js';
+import type { Behaviour, CallerKind, Reply, Request } from './behaviour.js';
 
 // Sends the requests of the conformance tests (behaviours), which compare a node with recorded AISBF releases.
 
@@ -27,7 +27,7 @@ export function hasCredentialsFor(node: Node, { request: { as } }: Behaviour): b
 }
 
 /** Returns the token for a kind of caller. A `stranger` has an unknown token, and `nobody` has none. */
-function tokenOf(node: Node, as: Asker): string | undefined {
+function tokenOf(node: Node, as: CallerKind): string | undefined {
   if (as === 'stranger') return UNKNOWN_TOKEN;
   if (as === 'global') return node.token;
   return as === 'user' ? node.user?.token : undefined;

@@ -1,4 +1,4 @@
-import type { Asker, Behaviour } from './behaviour.js';
+import type { Behaviour, CallerKind } from './behaviour.js';
 import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Release } from './releases.js';
 
@@ -13,7 +13,7 @@ export interface Sight {
   readonly id: string;
   readonly title: string;
   readonly citation: string;
-  readonly as: Asker;
+  readonly as: CallerKind;
   readonly seen: string | undefined;
   readonly gap?: Gap;
   readonly why?: string;

@@ -2,7 +2,7 @@ import { Hono } from 'hono';
 import { authorize, isTierExempt } from './auth.js';
 import { HttpError } from './http-error.js';
 import type { FakeNode } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { RateLimiter } from './rate-limit.js';
 import { chatRoutes } from './routes-chat.js';
 import { dashboardRoutes } from './routes-dashboard.js';
@@ -37,7 +37,7 @@ function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response
 }
 
 /** Responds with 405 and the allowed methods on a known path, and with 404 on any other path. */
-function addFallbackRoutes(app: Hono<Env>): void {
+function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   const methods = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {
     if (method !== 'ALL') methods.set(path, (methods.get(path) ?? new Set()).add(method));
@@ -51,8 +51,8 @@ function addFallbackRoutes(app: Hono<Env>): void {
 }
 
 /** Creates the fake node's HTTP app. As in real AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
-export function makeApp(node: FakeNode): Hono<Env> {
-  const app = new Hono<Env>();
+export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
+  const app = new Hono<NodeHonoEnv>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
   // The `playbook` contract imitates AISBF as it is documented, where `/health` needs no token.
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
@@ -90,7 +90,7 @@ export function makeApp(node: FakeNode): Hono<Env> {
 }
 
 /** Returns the app's fetch handler. Hono treats HEAD as GET, but real AISBF returns 405, as for OPTIONS, so HEAD is routed as OPTIONS. */
-export function fetchOf(app: Hono<Env>): (request: Request) => Promise<Response> {
+export function createFetchHandler(app: Hono<NodeHonoEnv>): (request: Request) => Promise<Response> {
   return async (request) => {
     if (request.method !== 'HEAD') return app.fetch(request);
     const response = await app.fetch(new Request(request.url, { method: 'OPTIONS', headers: request.headers }));

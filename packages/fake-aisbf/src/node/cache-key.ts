@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isList, isObject, type Json, textOf } from './json.js';
-import { dumps, floatText, repr, roundHalfEven } from './python.js';
+import { isList, isObject, type Json, stringOrEmpty } from './json.js';
+import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './python.js';
 
 // Real AISBF is written in Python. `pythonRepr`, `pythonJsonDumps` and `pythonFloatText` format values as Python does, so that the cache keys are identical.
 
@@ -23,26 +23,26 @@ const md5 = (text: string): string => createHash('md5').update(text, 'utf8').dig
 /** Joins the text parts of a message with spaces. Images are not part of the key. */
 function contentText(content: Json | undefined): string {
   if (typeof content === 'string') return content;
-  if (!isList(content)) return repr(content);
+  if (!isList(content)) return pythonRepr(content);
   return content
     .flatMap((part) => {
       if (typeof part === 'string') return [part];
-      return isObject(part) && part['type'] === 'text' ? [textOf(part['text'])] : [];
+      return isObject(part) && part['type'] === 'text' ? [stringOrEmpty(part['text'])] : [];
     })
     .join(' ');
 }
 
 const messageText = (message: Json): string =>
-  isObject(message) ? `${textOf(message['role'])}:${'content' in message ? contentText(message['content']) : ''}` : '';
+  isObject(message) ? `${stringOrEmpty(message['role'])}:${'content' in message ? contentText(message['content']) : ''}` : '';
 
 /** Formats the temperature, rounded to the nearest 0.25. */
 function temperatureText(temperature: number | null | undefined): string {
   if (temperature === null) return 'None';
-  return floatText(roundHalfEven((temperature ?? 1) * 4) / 4);
+  return pythonFloatText(roundHalfEven((temperature ?? 1) * 4) / 4);
 }
 
 function toolChoiceText(choice: Json): string {
-  return typeof choice === 'string' ? choice : md5(dumps(choice, { sortKeys: true })).slice(0, 8);
+  return typeof choice === 'string' ? choice : md5(pythonJsonDumps(choice, { sortKeys: true })).slice(0, 8);
 }
 
 /** Computes the key of a cached response as real AISBF does, without the Redis prefix (docs/internals/aisbf 5.3). */
@@ -54,7 +54,8 @@ export function cacheKey(input: CacheKeyInput): string {
     `temp:${temperatureText(input.temperature)}`,
   ];
   if (input.maxTokens !== undefined && input.maxTokens !== null) parts.push(`max_tokens:${input.maxTokens}`);
-  if (isList(input.tools) && input.tools.length > 0) parts.push(`tools:${md5(dumps(input.tools, { sortKeys: true })).slice(0, 8)}`);
+  if (isList(input.tools) && input.tools.length > 0)
+    parts.push(`tools:${md5(pythonJsonDumps(input.tools, { sortKeys: true })).slice(0, 8)}`);
   if (input.toolChoice) parts.push(`tool_choice:${toolChoiceText(input.toolChoice)}`);
   return parts.join('|');
 }

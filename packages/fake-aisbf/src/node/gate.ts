@@ -2,7 +2,7 @@
  * Simulates a blocked event loop. Real AISBF calls provider SDKs synchronously, so the whole node, including /health, stalls until
  * the provider responds. While one request holds the gate, all others wait.
  */
-export class Gate {
+export class SimulatedEventLoopBlock {
   /** Resolves when the most recent holder has finished. */
   private held: Promise<void> = Promise.resolve();
 

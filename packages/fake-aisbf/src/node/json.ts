@@ -10,8 +10,8 @@ export const isObject = (value: unknown): value is JsonObject => typeof value ==
 export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
 
 /** Returns `value[key]`, or undefined if `value` is not an object. */
-export const member = (value: unknown, key: string): Json | undefined => (isObject(value) ? value[key] : undefined);
+export const jsonProperty = (value: unknown, key: string): Json | undefined => (isObject(value) ? value[key] : undefined);
 
-export const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-export const numberOf = (value: unknown): number => (typeof value === 'number' ? value : 0);
+export const numberOrZero = (value: unknown): number => (typeof value === 'number' ? value : 0);

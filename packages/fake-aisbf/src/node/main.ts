@@ -17,7 +17,7 @@ async function main(): Promise<void> {
   // With several workers, this process only starts them. Each worker then runs this file again.
   const workers = workersToStart();
   if (workers > 0) return startWorkers(workers, log);
-  const [{ serve }, { fetchOf, makeApp }, { startNode }] = await Promise.all([
+  const [{ serve }, { createFetchHandler: fetchOf, makeApp }, { startNode }] = await Promise.all([
     import('@hono/node-server'),
     import('./app.js'),
     import('./start-node.js'),

@@ -1,6 +1,6 @@
 import { unixNow } from './chat/chat-types.js';
 import { HttpError } from './http-error.js';
-import { type JsonObject, textOf } from './json.js';
+import { type JsonObject, stringOrEmpty } from './json.js';
 import { modelsOf } from './member-listings.js';
 import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
@@ -43,7 +43,7 @@ function autoselectsOf(node: FakeNode): JsonObject {
 /** The release leaves out a provider whose models it cannot list, which includes every provider of the type ollama. */
 async function providerModels(node: FakeNode, id: string): Promise<readonly JsonObject[]> {
   try {
-    return (await modelsOf(node, id)).map((model) => ({ ...model, id: `${id}/${textOf(model['id'])}`, type: 'provider' }));
+    return (await modelsOf(node, id)).map((model) => ({ ...model, id: `${id}/${stringOrEmpty(model['id'])}`, type: 'provider' }));
   } catch (error) {
     node.log(`Error listing models for provider ${id}: ${String(error)}`);
     return [];
@@ -67,7 +67,7 @@ async function listModels(node: FakeNode): Promise<JsonObject> {
 /** The configuration of the route that the arguments name, or undefined if they name none. */
 function namedConfig(kind: 'Rotation' | 'Autoselect', all: JsonObject, args: JsonObject): JsonObject | undefined {
   const key = `${kind.toLowerCase()}_id`;
-  const id = textOf(args[key]);
+  const id = stringOrEmpty(args[key]);
   if (id === '') return undefined;
   if (!Object.hasOwn(all, id)) throw new HttpError(404, `${kind} '${id}' not found`);
   return { [key]: id, config: all[id] };

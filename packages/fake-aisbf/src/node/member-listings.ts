@@ -1,10 +1,10 @@
 import { unixNow } from './chat/chat-types.js';
 import type { ProviderConfig } from './config.js';
 import { HttpError, messageOf } from './http-error.js';
-import { isList, isObject, type Json, type JsonObject, textOf } from './json.js';
+import { isList, isObject, type Json, type JsonObject, stringOrEmpty } from './json.js';
 import type { FakeNode } from './node.js';
 import { buildProvider } from './provider-handler.js';
-import { repr } from './python.js';
+import { pythonRepr } from './python.js';
 import { rotationModels } from './rotation-listings.js';
 
 // Builds the fake node's list of the models behind one provider, rotation (a list of providers with failover) or autoselect (a route that
@@ -25,7 +25,7 @@ const upstreamModelFields = [
 
 /** Returns the Pydantic error that the release raises because it passes Ollama's whole model object as the id and the name. */
 function ollamaValidationError(model: Json): string {
-  const why = `Input should be a valid string [type=string_type, input_value=${repr(model)}, input_type=dict]`;
+  const why = `Input should be a valid string [type=string_type, input_value=${pythonRepr(model)}, input_type=dict]`;
   const help = 'For further information visit https://errors.pydantic.dev/2.14/v/string_type';
   return ['2 validation errors for Model', ...['id', 'name'].map((field) => `${field}\n  ${why}\n    ${help}`)].join('\n');
 }
@@ -54,7 +54,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
     if (config.type === 'ollama' && isList(list) && list[0] !== undefined) throw new Error(ollamaValidationError(list[0]));
     return (isList(list) ? list : []).filter(isObject).map((model) => {
       const size = model['context_length'] ?? model['context_size'] ?? null;
-      const name = textOf(model['id']);
+      const name = stringOrEmpty(model['id']);
       return {
         id: name,
         name,

@@ -6,7 +6,7 @@ type Respond = (response: ChatResult) => void;
  * Simulates a node that returns responses to the wrong client: two concurrent chats get each other's response.
  * Streams, failures and chats without a concurrent partner are not affected.
  */
-export class MixedResponses {
+export class ResponseSwapper {
   private inFlight = 0;
   /** A finished chat that is held back until a second one finishes. */
   private waiting: { readonly result: ChatResult; readonly resolve: Respond } | undefined;

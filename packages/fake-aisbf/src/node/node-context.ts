@@ -2,8 +2,8 @@ import type { Context } from 'hono';
 import type { Session } from './auth.js';
 
 /** Hono's per-request variables. The authentication middleware sets `session`. */
-export interface Env {
+export interface NodeHonoEnv {
   Variables: { session: Session };
 }
 
-export type NodeContext = Context<Env>;
+export type NodeContext = Context<NodeHonoEnv>;

@@ -1,12 +1,12 @@
 import type { CacheManager } from './cache-manager.js';
 import type { NodeConfig, ProviderConfig } from './config.js';
 import type { NodeDatabase } from './database.js';
-import { Gate } from './gate.js';
+import { SimulatedEventLoopBlock } from './gate.js';
 import { LoginFailures } from './login-failures.js';
-import { MixedResponses } from './mixed-responses.js';
+import { ResponseSwapper } from './mixed-responses.js';
 import type { FakeNodeOptions } from './options.js';
 import type { ErrorTracking } from './provider-state.js';
-import type { SwitchId } from './quirks.js';
+import type { QuirkOrFaultId } from './quirks.js';
 import type { ResponseCache } from './response-cache.js';
 import type { UpstreamClient } from './upstream-client.js';
 import { UserHandlers } from './user-handlers.js';
@@ -16,7 +16,7 @@ export interface FakeNode {
   readonly options: FakeNodeOptions;
   readonly config: NodeConfig;
   /** The known AISBF bugs and the injected faults that this node imitates. */
-  readonly quirks: ReadonlySet<SwitchId>;
+  readonly quirks: ReadonlySet<QuirkOrFaultId>;
   readonly database: NodeDatabase;
   /** Holds the states of providers, such as cooldowns. */
   readonly cache: CacheManager;
@@ -24,10 +24,10 @@ export interface FakeNode {
   readonly upstream: UpstreamClient;
   readonly log: (line: string) => void;
   /** Stalls all requests while one of them blocks the node. */
-  readonly gate: Gate;
+  readonly gate: SimulatedEventLoopBlock;
   readonly users: UserHandlers;
   /** Swaps the responses of concurrent chats, if that fault is switched on. */
-  readonly mixed: MixedResponses;
+  readonly mixed: ResponseSwapper;
   readonly loginFailures: LoginFailures;
   /** For each rotation (a list of providers with failover): the next round-robin position among its models with the top weight. */
   readonly roundRobin: Map<string, number>;
@@ -42,9 +42,9 @@ type Parts = Pick<FakeNode, 'options' | 'config' | 'quirks' | 'database' | 'cach
 export function makeNode(parts: Parts): FakeNode {
   return {
     ...parts,
-    gate: new Gate(),
+    gate: new SimulatedEventLoopBlock(),
     users: new UserHandlers(parts.database),
-    mixed: new MixedResponses(),
+    mixed: new ResponseSwapper(),
     loginFailures: new LoginFailures(),
     roundRobin: new Map(),
     tracking: new Map(),
@@ -53,7 +53,7 @@ export function makeNode(parts: Parts): FakeNode {
 }
 
 /** Returns the failure counter of a global provider, creating it at first use. */
-export function trackingOf(node: FakeNode, providerId: string): ErrorTracking {
+export function failureCounterOf(node: FakeNode, providerId: string): ErrorTracking {
   const known = node.tracking.get(providerId);
   if (known) return known;
   const fresh: ErrorTracking = { failures: 0, disabledUntil: null };

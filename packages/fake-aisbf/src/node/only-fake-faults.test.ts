@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { ChatResult } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
-import { MixedResponses } from './mixed-responses.js';
+import { ResponseSwapper } from './mixed-responses.js';
 import { keepingTokens } from './start-node.js';
 
 const response = (word: string): ChatResult => ({ kind: 'dict', body: { word } });
 const failed: ChatResult = { kind: 'failed', status: 500, body: {} };
 
 /** A chat whose response the test controls. */
-function chat(mixed: MixedResponses) {
+function chat(mixed: ResponseSwapper) {
   let give: (result: ChatResult) => void = () => undefined;
   let lose: (error: Error) => void = () => undefined;
   const result = mixed.exchange(
@@ -23,12 +23,12 @@ function chat(mixed: MixedResponses) {
 
 describe('mixed responses', () => {
   test('a single chat gets its own response', async () => {
-    const mixed = new MixedResponses();
+    const mixed = new ResponseSwapper();
     for (const word of ['one', 'two']) expect(await mixed.exchange(async () => response(word))).toEqual(response(word));
   });
 
   test('two concurrent chats swap responses, whichever finishes first', async () => {
-    const mixed = new MixedResponses();
+    const mixed = new ResponseSwapper();
     const [one, two] = [chat(mixed), chat(mixed)];
     two.give(response('two'));
     one.give(response('one'));
@@ -37,7 +37,7 @@ describe('mixed responses', () => {
   });
 
   test('the last of three concurrent chats gets its own response', async () => {
-    const mixed = new MixedResponses();
+    const mixed = new ResponseSwapper();
     const [one, two, three] = [chat(mixed), chat(mixed), chat(mixed)];
     one.give(response('one'));
     two.give(response('two'));
@@ -47,7 +47,7 @@ describe('mixed responses', () => {
   });
 
   test('a failure is not swapped, and the waiting chat gets its own response', async () => {
-    const mixed = new MixedResponses();
+    const mixed = new ResponseSwapper();
     const [one, two] = [chat(mixed), chat(mixed)];
     one.give(response('one'));
     two.give(failed);

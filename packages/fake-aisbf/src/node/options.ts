@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_RELEASE } from '../releases.js';
-import { isOptional, isSwitch, SWITCHES, type SwitchId } from './quirks.js';
+import { canBeSwitchedOff, isQuirkOrFaultId, QUIRKS_AND_FAULTS, type QuirkOrFaultId } from './quirks.js';
 
 export interface FakeNodeOptions {
   readonly port: number;
@@ -9,9 +9,9 @@ export interface FakeNodeOptions {
   /** The version that `/version` reports. It also selects the default quirks, the known bugs of that release. */
   readonly release: string;
   /** Quirks and faults switched on beyond the release's own. */
-  readonly quirk: readonly SwitchId[];
+  readonly quirk: readonly QuirkOrFaultId[];
   /** Quirks of the release that are switched off. */
-  readonly noQuirk: readonly SwitchId[];
+  readonly noQuirk: readonly QuirkOrFaultId[];
 }
 
 function toPort(text: string): number {
@@ -21,13 +21,13 @@ function toPort(text: string): number {
 }
 
 /** The ids of all quirks and injectable faults. Both are called switches. */
-const known = Object.keys(SWITCHES).filter(isSwitch);
+const known = Object.keys(QUIRKS_AND_FAULTS).filter(isQuirkOrFaultId);
 
 /** Returns a parser for a repeatable option that accepts only these ids. */
 const oneOf =
-  (ids: readonly SwitchId[]) =>
-  (id: string, before: readonly SwitchId[]): readonly SwitchId[] => {
-    if (!isSwitch(id) || !ids.includes(id)) throw new InvalidArgumentError(`Please use one of ${ids.join(', ')}.`);
+  (ids: readonly QuirkOrFaultId[]) =>
+  (id: string, before: readonly QuirkOrFaultId[]): readonly QuirkOrFaultId[] => {
+    if (!isQuirkOrFaultId(id) || !ids.includes(id)) throw new InvalidArgumentError(`Please use one of ${ids.join(', ')}.`);
     return [...before, id];
   };
 
@@ -38,14 +38,14 @@ export function readOptions(argv: readonly string[]): FakeNodeOptions {
     .addOption(new Option('--contract <contract>', 'what the node promises').choices(['aisbf-0.99', 'playbook']).default('aisbf-0.99'))
     .option('--release <version>', 'release to behave like', DEFAULT_RELEASE)
     .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(known), [])
-    .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(known.filter(isOptional)), [])
+    .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(known.filter(canBeSwitchedOff)), [])
     .parse([...argv]);
   const given = command.opts<{
     port: number;
     contract: FakeNodeOptions['contract'];
     release: string;
-    quirk: readonly SwitchId[];
-    withoutQuirk: readonly SwitchId[];
+    quirk: readonly QuirkOrFaultId[];
+    withoutQuirk: readonly QuirkOrFaultId[];
   }>();
   return { port: given.port, contract: given.contract, release: given.release, quirk: given.quirk, noQuirk: given.withoutQuirk };
 }

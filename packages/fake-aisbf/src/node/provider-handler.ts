@@ -1,6 +1,6 @@
 import type { ChatRequest, ChatResponse } from './chat/chat-types.js';
 import { type ProviderConfig, parseUserProvider } from './config.js';
-import { type FakeNode, trackingOf } from './node.js';
+import { type FakeNode, failureCounterOf } from './node.js';
 import { ProviderState } from './provider-state.js';
 import type { ProviderCallContext } from './providers/call-context.js';
 import { ollamaChat, ollamaStream } from './providers/ollama.js';
@@ -49,7 +49,7 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
     userId,
     // The release looks the cooldown up among the global providers, for a user's provider too.
     cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? defaultCooldownSeconds,
-    tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : trackingOf(node, id),
+    tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : failureCounterOf(node, id),
     cache: node.cache,
     database: node.database,
   });

@@ -39,7 +39,12 @@ const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
 /** Returns whether the shared cache marks a provider as disabled. A rotation (a list of providers with failover) checks this first. */
-export async function disabledByCache(cache: CacheManager, database: NodeDatabase, userId: number | null, id: string): Promise<boolean> {
+export async function isDisabledInSharedCache(
+  cache: CacheManager,
+  database: NodeDatabase,
+  userId: number | null,
+  id: string,
+): Promise<boolean> {
   const manual = await orElse(cache.get(manualKey(userId, id)), undefined);
   if (manual === true) return true;
   if (manual === undefined && (await orElse(database.manuallyDisabled(userId, id), false))) return true;

@@ -80,7 +80,7 @@ class Scanner {
 }
 
 /** Returns the error that Python would report for the text, or undefined if it is valid JSON. */
-export function findJsonFault(text: string): JsonFault | undefined {
+export function findPythonJsonError(text: string): JsonFault | undefined {
   const scanner = new Scanner(text);
   try {
     const start = scanner.skipWhitespace(0);
@@ -94,7 +94,7 @@ export function findJsonFault(text: string): JsonFault | undefined {
 
 /** Returns the message of Python's `JSONDecodeError`, which clients see in `{"detail": ...}` when a provider returns malformed JSON. */
 export function jsonErrorText(text: string): string {
-  const fault = findJsonFault(text) ?? { message: 'Expecting value', at: 0 };
+  const fault = findPythonJsonError(text) ?? { message: 'Expecting value', at: 0 };
   const before = text.slice(0, fault.at);
   const line = before.split('\n').length;
   const column = fault.at - before.lastIndexOf('\n');

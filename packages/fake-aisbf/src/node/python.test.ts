@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { dumps, floatText, repr, roundHalfEven } from './python.js';
-import { findJsonFault, jsonErrorText } from './python-json.js';
+import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './python.js';
+import { findPythonJsonError, jsonErrorText } from './python-json.js';
 
 describe('numbers', () => {
   test.each([
@@ -23,7 +23,7 @@ describe('numbers', () => {
     [1e16, '1e+16'],
     [123456789012345680, '1.2345678901234568e+17'],
   ])('str(float) of %s is %s', (value, text) => {
-    expect(floatText(value)).toBe(text);
+    expect(pythonFloatText(value)).toBe(text);
   });
 });
 
@@ -35,12 +35,14 @@ describe('texts', () => {
     [`it's "so"`, `'it\\'s "so"'`],
     [{ a: null, b: [true, 1] }, "{'a': None, 'b': [True, 1]}"],
   ])('repr of %j', (value, text) => {
-    expect(repr(value)).toBe(text);
+    expect(pythonRepr(value)).toBe(text);
   });
 
   test('json.dumps adds spaces, escapes non-ASCII characters and can sort keys', () => {
-    expect(dumps({ b: ['é', 1], a: { y: null, x: '😀' } })).toBe('{"b": ["\\u00e9", 1], "a": {"y": null, "x": "\\ud83d\\ude00"}}');
-    expect(dumps({ b: 'é', a: 1 }, { sortKeys: true, ensureAscii: false })).toBe('{"a": 1, "b": "é"}');
+    expect(pythonJsonDumps({ b: ['é', 1], a: { y: null, x: '😀' } })).toBe(
+      '{"b": ["\\u00e9", 1], "a": {"y": null, "x": "\\ud83d\\ude00"}}',
+    );
+    expect(pythonJsonDumps({ b: 'é', a: 1 }, { sortKeys: true, ensureAscii: false })).toBe('{"a": 1, "b": "é"}');
   });
 });
 
@@ -57,11 +59,11 @@ describe('broken JSON', () => {
     ['1 2', 'Extra data', 2],
     ['{"a":"\n"}', 'Invalid control character at', 6],
   ])('%j: %s at %i', (text, message, at) => {
-    expect(findJsonFault(text)).toEqual({ message, at });
+    expect(findPythonJsonError(text)).toEqual({ message, at });
   });
 
   test('valid JSON has no error', () => {
-    expect(findJsonFault(' {"a": [1, -2.5e3, "x\\"y", null, true]} ')).toBeUndefined();
+    expect(findPythonJsonError(' {"a": [1, -2.5e3, "x\\"y", null, true]} ')).toBeUndefined();
   });
 
   test('the message of JSONDecodeError has the line and column', () => {

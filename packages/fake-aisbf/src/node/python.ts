@@ -11,7 +11,7 @@ export function roundHalfEven(value: number): number {
 }
 
 /** Imitates `str(float)`: a whole number keeps its `.0`, and numbers of 1e16 or more are written with an exponent. */
-export function floatText(value: number): string {
+export function pythonFloatText(value: number): string {
   if (Math.abs(value) >= 1e16)
     return value
       .toExponential()
@@ -28,15 +28,15 @@ function quoted(text: string): string {
 }
 
 /** Imitates `repr(value)` for any JSON value. */
-export function repr(value: Json | undefined): string {
+export function pythonRepr(value: Json | undefined): string {
   if (value === null || value === undefined) return 'None';
   if (value === true) return 'True';
   if (value === false) return 'False';
   if (typeof value === 'string') return quoted(value);
   if (typeof value === 'number') return String(value);
-  if (isList(value)) return `[${value.map(repr).join(', ')}]`;
+  if (isList(value)) return `[${value.map(pythonRepr).join(', ')}]`;
   return `{${Object.entries(value)
-    .map(([key, item]) => `${quoted(key)}: ${repr(item)}`)
+    .map(([key, item]) => `${quoted(key)}: ${pythonRepr(item)}`)
     .join(', ')}}`;
 }
 
@@ -50,14 +50,14 @@ const escapeBeyondAscii = (text: string): string =>
   text.replace(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Imitates `json.dumps(value)`, which puts a space after each comma and colon. */
-export function dumps(value: Json | undefined, options: DumpOptions = {}): string {
+export function pythonJsonDumps(value: Json | undefined, options: DumpOptions = {}): string {
   const { sortKeys = false, ensureAscii = true } = options;
   if (typeof value === 'string') return ensureAscii ? escapeBeyondAscii(JSON.stringify(value)) : JSON.stringify(value);
-  if (isList(value)) return `[${value.map((item) => dumps(item, options)).join(', ')}]`;
+  if (isList(value)) return `[${value.map((item) => pythonJsonDumps(item, options)).join(', ')}]`;
   if (isObject(value)) {
     const entries = Object.entries(value).filter(([, item]) => item !== undefined);
     if (sortKeys) entries.sort(([a], [b]) => (a < b ? -1 : 1));
-    return `{${entries.map(([key, item]) => `${dumps(key, options)}: ${dumps(item, options)}`).join(', ')}}`;
+    return `{${entries.map(([key, item]) => `${pythonJsonDumps(key, options)}: ${pythonJsonDumps(item, options)}`).join(', ')}}`;
   }
   return JSON.stringify(value ?? null);
 }

@@ -109,15 +109,15 @@ const FAULTS = {
   },
 } as const satisfies Readonly<Record<string, Switch>>;
 
-export const SWITCHES = { ...QUIRKS, ...FAULTS } as const;
-export type SwitchId = keyof typeof SWITCHES;
+export const QUIRKS_AND_FAULTS = { ...QUIRKS, ...FAULTS } as const;
+export type QuirkOrFaultId = keyof typeof QUIRKS_AND_FAULTS;
 type QuirkId = keyof typeof QUIRKS;
 
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
-export const isSwitch = (id: string): id is SwitchId => Object.hasOwn(SWITCHES, id);
+export const isQuirkOrFaultId = (id: string): id is QuirkOrFaultId => Object.hasOwn(QUIRKS_AND_FAULTS, id);
 
 /** Returns whether the quirk or fault can be switched off. */
-export const isOptional = (id: SwitchId): boolean => !('built' in SWITCHES[id]);
+export const canBeSwitchedOff = (id: QuirkOrFaultId): boolean => !('built' in QUIRKS_AND_FAULTS[id]);
 
 /**
  * Returns the quirks of a release.
@@ -141,9 +141,9 @@ export function shippedQuirks(version: string, releases: readonly AisbfRelease[]
 export function activeQuirks(options: {
   readonly contract: string;
   readonly release: string;
-  readonly quirk: readonly SwitchId[];
-  readonly noQuirk: readonly SwitchId[];
-}): ReadonlySet<SwitchId> {
+  readonly quirk: readonly QuirkOrFaultId[];
+  readonly noQuirk: readonly QuirkOrFaultId[];
+}): ReadonlySet<QuirkOrFaultId> {
   const shipped = options.contract === 'playbook' ? [] : shippedQuirks(options.release);
   return new Set([...shipped, ...options.quirk].filter((id) => !options.noQuirk.includes(id)));
 }

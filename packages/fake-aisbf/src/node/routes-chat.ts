@@ -5,7 +5,7 @@ import { autoselectPathChat, globalChat, providerPathChat, type RouteCall, rotat
 import { userChat } from './chat/user-routes.js';
 import { isObject } from './json.js';
 import type { FakeNode } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { validateChat } from './validation.js';
 
 function streamOf(chunks: AsyncIterable<string>): ReadableStream<Uint8Array> {
@@ -40,7 +40,7 @@ interface RouteOptions {
 
 type Route = (call: RouteCall, c: NodeContext) => Promise<ChatResult>;
 
-function addChatRoute(app: Hono<Env>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
+function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, route: Route, options: RouteOptions = {}): void {
   app.post(path, async (c) => {
     const validated = validateChat(await c.req.text(), options.strict ?? true);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });
@@ -65,7 +65,7 @@ function asChat(text: string): string {
   return JSON.stringify({ model, messages: [{ role: 'user', content: prompt }], max_tokens, temperature });
 }
 
-function addCompletionsRoute(app: Hono<Env>, node: FakeNode): void {
+function addCompletionsRoute(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.post('/api/v1/completions', async (c) => {
     const text = asChat(await c.req.text());
     if (node.quirks.has('completions-fail')) throw new Error("'Request' object has no attribute 'model'");
@@ -77,7 +77,7 @@ function addCompletionsRoute(app: Hono<Env>, node: FakeNode): void {
 }
 
 /** Adds the fake node's routes for chats and text completions. */
-export function chatRoutes(app: Hono<Env>, node: FakeNode): void {
+export function chatRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   addCompletionsRoute(app, node);
   addChatRoute(app, node, '/api/v1/chat/completions', globalChat, { hasFailoverHeaders: true });
   addChatRoute(app, node, '/api/rotations/chat/completions', rotationPathChat);

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Hono } from 'hono';
 import { methodOrder } from './method-order.js';
 import type { FakeNode } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
-import { savingRoutes } from './routes-saving.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { addUserConfigRoutes } from './routes-saving.js';
 import { readSession, type SessionData, sessionCookie } from './session-cookie.js';
 
 const LOGIN_PATH = '/dashboard/login';
@@ -78,7 +78,7 @@ function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
 }
 
 /** Adds the dashboard routes that the fake node supports: login, sessions and saving a user's configuration. They use cookies, not tokens. */
-export function dashboardRoutes(app: Hono<Env>, node: FakeNode): void {
+export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   const behindLogin = (c: NodeContext, response: (session: SessionData) => Response): Response => {
     const session = sessionOf(node, c);
     return session === undefined ? redirectTo(node, LOGIN_PATH) : response(session);
@@ -93,6 +93,6 @@ export function dashboardRoutes(app: Hono<Env>, node: FakeNode): void {
   // A real process lists this route's methods in its own random order in the Allow header of a 405. `methodOrder` imitates that order.
   const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
   app.on(studioMethods, STUDIO_ROUTE.path, (c) => behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })));
-  savingRoutes(app, node, (c) => sessionOf(node, c));
+  addUserConfigRoutes(app, node, (c) => sessionOf(node, c));
   app.post('/dashboard/user/reload-config', (c) => behindLogin(c, (session) => reload(node, session)));
 }

@@ -3,13 +3,13 @@ import { HttpError } from './http-error.js';
 import * as global from './listings.js';
 import { modelsOf } from './member-listings.js';
 import type { FakeNode } from './node.js';
-import type { Env } from './node-context.js';
+import type { NodeHonoEnv } from './node-context.js';
 import * as routes from './rotation-listings.js';
 import * as user from './user-listings.js';
 
 const json = (body: unknown): Response => Response.json(body);
 
-function addStatusRoutes(app: Hono<Env>, node: FakeNode): void {
+function addStatusRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/', () => json(global.rootListing(node)));
   app.get('/health', () => json({ status: 'ok' }));
   // With the switch `lacks-version`, the node imitates an old release that has no version endpoint.
@@ -18,7 +18,7 @@ function addStatusRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/api/v1/cache/stats', () => json({ status: 'unavailable' }));
 }
 
-function addGlobalRoutes(app: Hono<Env>, node: FakeNode): void {
+function addGlobalRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   for (const path of ['/api/models', '/api/v1/models', '/v1/models', '/models', '/v1/chat/models']) {
     app.get(path, async () => json(await global.modelListing(node)));
   }
@@ -40,7 +40,7 @@ function addGlobalRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/api/:id/models', async (c) => json(await modelsOf(node, c.req.param('id'))));
 }
 
-function addUserRoutes(app: Hono<Env>, node: FakeNode): void {
+function addUserRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/api/u/:username/models', async (c) => json(await user.userModels(node, c.var.session)));
   app.get('/api/u/:username/models/:id{.+}', async (c) => {
     const id = c.req.param('id');
@@ -58,7 +58,7 @@ function addUserRoutes(app: Hono<Env>, node: FakeNode): void {
 }
 
 /** Adds the fake node's read-only routes: its status, and the listings of global and per-user models, providers, rotations and autoselects. */
-export function listingRoutes(app: Hono<Env>, node: FakeNode): void {
+export function listingRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   addStatusRoutes(app, node);
   addGlobalRoutes(app, node);
   addUserRoutes(app, node);

@@ -1,9 +1,9 @@
 import type { Hono } from 'hono';
 import { HttpError } from './http-error.js';
-import { isObject, type JsonObject, textOf } from './json.js';
+import { isObject, type JsonObject, stringOrEmpty } from './json.js';
 import { callTool, listTools } from './mcp-tools.js';
 import type { FakeNode } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
 
 const INITIALIZE_RESULT = {
   protocolVersion: '2024-11-05',
@@ -45,9 +45,9 @@ const PLAIN_FORMAT: ResponseFormat = { envelope: {}, onError: (message) => failu
  * Adds the routes of MCP (Model Context Protocol): JSON-RPC over POST, and the tools as plain endpoints.
  * The fake node has no `GET /mcp` and ignores the `mcp` section of aisbf.json.
  */
-export function mcpRoutes(app: Hono<Env>, node: FakeNode): void {
+export function mcpRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   async function runTool(params: JsonObject, isUserPath: boolean, { envelope, onError }: ResponseFormat) {
-    const name = textOf(params['name']);
+    const name = stringOrEmpty(params['name']);
     if (name === '') return failure(400, 'Tool name is required');
     try {
       return Response.json({ ...envelope, result: await callTool(node, name, objectOf(params['arguments']), isUserPath) });

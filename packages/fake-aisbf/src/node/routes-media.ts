@@ -1,8 +1,8 @@
 import type { Hono } from 'hono';
 import { HttpError, messageOf } from './http-error.js';
-import { isObject, type JsonObject, textOf } from './json.js';
+import { isObject, type JsonObject, stringOrEmpty } from './json.js';
 import { endpointOf, type FakeNode, splitModel } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { buildProvider } from './provider-handler.js';
 
 // This file imitates AISBF's endpoints for embeddings, audio and images. Most of them fail in real releases, with Python errors.
@@ -33,7 +33,7 @@ async function bodyOf(c: NodeContext): Promise<JsonObject> {
 }
 
 function requireProviderAndModel(node: FakeNode, body: JsonObject): readonly [provider: string, model: string] {
-  const model = textOf(body['model']);
+  const model = stringOrEmpty(body['model']);
   const parts = model.includes('/') ? splitModel(node, model) : undefined;
   if (parts === undefined) throw new HttpError(400, "Model must be in format 'provider/model'");
   // Real AISBF can route through a rotation or an autoselect only for chats.
@@ -83,7 +83,7 @@ async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): 
 }
 
 /** Adds the routes for embeddings, speech, images and transcriptions. */
-export function mediaRoutes(app: Hono<Env>, node: FakeNode): void {
+export function mediaRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   for (const [path, method] of Object.entries(PYTHON_METHOD_BY_PATH)) {
     for (const base of ['/api/v1', '/api']) app.post(`${base}${path}`, (c) => handleGlobalRequest(node, c, path, method));
     app.post(`/api/u/:username${path}`, (c) => handleUserRequest(node, c, path));
@@ -92,7 +92,7 @@ export function mediaRoutes(app: Hono<Env>, node: FakeNode): void {
     app.post(`${base}/audio/transcriptions`, async (c) => {
       const form = await c.req.parseBody();
       // A real node validates the model name, and then always fails with this Python error.
-      requireProviderAndModel(node, { model: textOf(form['model']) });
+      requireProviderAndModel(node, { model: stringOrEmpty(form['model']) });
       throw new Error("'FormData' object does not support item assignment");
     });
   }

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { UserConfigKind } from './database.js';
 import { messageOf } from './http-error.js';
 import type { FakeNode } from './node.js';
-import type { Env, NodeContext } from './node-context.js';
+import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import type { SessionData } from './session-cookie.js';
 
 const KINDS: readonly UserConfigKind[] = ['provider', 'rotation', 'autoselect'];
@@ -31,7 +31,7 @@ const withErrorResponse = (work: () => Promise<Response>): Promise<Response> =>
   work().catch((error: unknown) => jsonResult(500, messageOf(error)));
 
 /** Adds the dashboard routes with which a user saves and deletes providers, rotations and autoselects in the database. */
-export function savingRoutes(app: Hono<Env>, node: FakeNode, sessionOf: (c: NodeContext) => SessionData | undefined): void {
+export function addUserConfigRoutes(app: Hono<NodeHonoEnv>, node: FakeNode, sessionOf: (c: NodeContext) => SessionData | undefined): void {
   for (const kind of KINDS) {
     app.post(`/dashboard/api/${kind}`, (c) => {
       const user = userIdOrErrorResponse(sessionOf(c));

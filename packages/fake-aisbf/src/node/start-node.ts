@@ -4,7 +4,7 @@ import type { NodeDatabase, TokenOwner } from './database.js';
 import { type FakeNode, makeNode } from './node.js';
 import { openDatabase } from './open-database.js';
 import type { FakeNodeOptions } from './options.js';
-import type { SwitchId } from './quirks.js';
+import type { QuirkOrFaultId } from './quirks.js';
 import { openResponseCache } from './response-cache.js';
 import { upstreamClient } from './upstream-client.js';
 
@@ -24,7 +24,7 @@ export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(databa
 export interface StartOptions {
   readonly options: FakeNodeOptions;
   /** The known bugs of AISBF and the injected faults that the node imitates. */
-  readonly quirks: ReadonlySet<SwitchId>;
+  readonly quirks: ReadonlySet<QuirkOrFaultId>;
   /** The folder that holds `.aisbf`. */
   readonly home: string;
   readonly log: (line: string) => void;

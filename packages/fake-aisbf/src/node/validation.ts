@@ -1,7 +1,7 @@
 import type { ChatRequest } from './chat/chat-types.js';
 import { isList, isObject, type Json, type JsonObject } from './json.js';
-import { repr } from './python.js';
-import { findJsonFault } from './python-json.js';
+import { pythonRepr } from './python.js';
+import { findPythonJsonError } from './python-json.js';
 
 // This file imitates how real AISBF validates a chat request with Pydantic, including the errors in a 422 response.
 
@@ -126,7 +126,7 @@ const rejection = (detail: readonly ValidationIssue[], body: Json): Validated =>
  */
 export function validateChat(raw: string, strict = true): Validated {
   if (raw === '') return rejection([missing(['body'], null)], 'None');
-  const syntaxError = findJsonFault(raw);
+  const syntaxError = findPythonJsonError(raw);
   if (syntaxError) {
     const issue = {
       type: 'json_invalid',
@@ -142,7 +142,7 @@ export function validateChat(raw: string, strict = true): Validated {
     const msg = strict ? 'Input should be a valid dictionary or object to extract fields from' : 'Input should be a valid dictionary';
     return rejection(
       [{ type: strict ? 'model_attributes_type' : 'dict_type', loc: ['body'], msg, input: body }],
-      typeof body === 'string' ? body : repr(body),
+      typeof body === 'string' ? body : pythonRepr(body),
     );
   }
   const issues = strict

@@ -1,4 +1,4 @@
-import { type RecordedResponse, secretWords } from './recording.js';
+import { type RecordedResponse, tokensToRedact } from './recording.js';
 
 // This file removes everything from a real node's response that varies between runs, so that recordings can be compared.
 
@@ -31,7 +31,7 @@ export function recordedHeaders(headers: Iterable<readonly [string, string]>): R
 export function scrubText(text: string, hosts: HostNames): string {
   let scrubbed = text;
   for (const [from, to] of hosts) scrubbed = scrubbed.replaceAll(from, to);
-  for (const word of secretWords) scrubbed = scrubbed.replaceAll(word, '<token>');
+  for (const word of tokensToRedact) scrubbed = scrubbed.replaceAll(word, '<token>');
   return scrubbed
     .replace(/\b1[789]\d{8}(?:\.\d+)?\b/g, String(placeholderTime))
     .replace(/\b(?:2[89]\d|300)s\b/g, '299s')

@@ -1,6 +1,6 @@
 import { request } from 'undici';
 import { type HostNames, normalise, recordedHeaders } from './normalise.js';
-import { authorization, type RecordedResponse, type Row } from './recording.js';
+import { authorization, type RecordedResponse, type RequestToRecord } from './recording.js';
 
 const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
 
@@ -9,7 +9,7 @@ const headerText = (value: string | string[] | undefined): string => (Array.isAr
  * @param hosts the providers' addresses, each with the placeholder that replaces it
  * @throws if the node does not respond within 2 minutes (a failing rotation can take 30 seconds)
  */
-export async function recordResponseTo(url: string, row: Row, hosts: HostNames): Promise<RecordedResponse> {
+export async function recordResponseTo(url: string, row: RequestToRecord, hosts: HostNames): Promise<RecordedResponse> {
   const text = row.text ?? (row.body === undefined ? undefined : JSON.stringify(row.body));
   const response = await request(new URL(row.path, url), {
     method: row.method,

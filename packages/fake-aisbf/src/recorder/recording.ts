@@ -73,10 +73,10 @@ export function authorization(bearer: Bearer): Readonly<Record<string, string>> 
 }
 
 /** Every token that must not appear in a recording. `sk-stub` is the providers' API key. */
-export const secretWords: readonly string[] = [...new Set(Object.values(tokens)), 'sk-stub'].filter((token) => token !== '');
+export const tokensToRedact: readonly string[] = [...new Set(Object.values(tokens)), 'sk-stub'].filter((token) => token !== '');
 
 /** A request that is to be recorded. */
-export interface Row extends RecordedRequest {
+export interface RequestToRecord extends RecordedRequest {
   readonly id: string;
 }
 
@@ -86,5 +86,5 @@ export interface Topic {
   readonly about: string;
   /** Describes any special configuration that the node needs. A topic with this field is recorded only if it is requested by name. */
   readonly needs?: string;
-  readonly rows: readonly Row[];
+  readonly rows: readonly RequestToRecord[];
 }

@@ -1,10 +1,15 @@
-import type { Bearer, Row } from './recording.js';
+import type { Bearer, RequestToRecord } from './recording.js';
 
 // These helpers define rows: the requests that the recorder sends to a real node. `id` describes the case, and `bearer` names the token.
-export const get = (id: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: 'GET', path, bearer });
+export const get = (id: string, path: string, bearer: Bearer = 'global'): RequestToRecord => ({ id, method: 'GET', path, bearer });
 
 /** Defines a request with any HTTP method and no body. */
-export const method = (id: string, verb: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: verb, path, bearer });
+export const requestWithMethod = (id: string, verb: string, path: string, bearer: Bearer = 'global'): RequestToRecord => ({
+  id,
+  method: verb,
+  path,
+  bearer,
+});
 
 interface ChatOptions {
   readonly path?: string;
@@ -19,7 +24,7 @@ export const chat = (
   id: string,
   model: string,
   { path = '/api/v1/chat/completions', bearer = 'global', content = id, more = {} }: ChatOptions = {},
-): Row => ({
+): RequestToRecord => ({
   id,
   method: 'POST',
   path,
@@ -27,7 +32,7 @@ export const chat = (
   body: { model, messages: [{ role: 'user', content }], ...more },
 });
 
-export const post = (id: string, path: string, body: unknown, bearer: Bearer = 'global'): Row => ({
+export const post = (id: string, path: string, body: unknown, bearer: Bearer = 'global'): RequestToRecord => ({
   id,
   method: 'POST',
   path,
@@ -36,7 +41,7 @@ export const post = (id: string, path: string, body: unknown, bearer: Bearer = '
 });
 
 /** Defines a POST whose body is sent as it is, so that it can be invalid JSON. */
-export const postText = (id: string, path: string, text: string, bearer: Bearer = 'global'): Row => ({
+export const postText = (id: string, path: string, text: string, bearer: Bearer = 'global'): RequestToRecord => ({
   id,
   method: 'POST',
   path,

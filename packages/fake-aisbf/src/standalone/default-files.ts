@@ -61,4 +61,4 @@ export function defaultFiles(more: readonly string[]): NodeFiles {
 }
 
 /** Returns the configuration of a user's personal provider. */
-export const ownProvider = (id: string) => providerConfig(id, [MODEL]);
+export const personalProviderConfig = (id: string) => providerConfig(id, [MODEL]);

@@ -2,7 +2,7 @@ import type { Json } from '../node/json.js';
 import type { UpstreamCall, UpstreamClient, UpstreamStream } from '../node/upstream-client.js';
 import { UpstreamError } from '../node/upstream-error.js';
 import { type Behaviour, parseBehaviour } from '../upstreams/behaviour.js';
-import { responder } from '../upstreams/handlers.js';
+import { createProviderFetchHandler } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
 import { parseScript, type ScriptRule } from '../upstreams/script.js';
 
@@ -32,7 +32,7 @@ interface HostedProvider {
 
 function createHostedProvider(id: string): HostedProvider {
   const state = new ProviderState(id);
-  return { state, respond: responder(state) };
+  return { state, respond: createProviderFetchHandler(state) };
 }
 
 /** After the node is closed, calls never settle. An error would make the node fail over to another provider. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import valid from 'semver/functions/valid.js';
-import { fetchOf, makeApp } from '../node/app.js';
+import { createFetchHandler, makeApp } from '../node/app.js';
 import { openCacheManager } from '../node/cache-manager.js';
 import type { NodeConfig } from '../node/config.js';
 import { nodeDatabase, type Sql } from '../node/database.js';
@@ -10,7 +10,7 @@ import { activeQuirks } from '../node/quirks.js';
 import { openResponseCache } from '../node/response-cache.js';
 import { IN_MEMORY, openSqlite } from '../node/sqlite.js';
 import { DEFAULT_RELEASE } from '../releases.js';
-import { ownProvider } from './default-files.js';
+import { personalProviderConfig } from './default-files.js';
 import type { ClientOptions, FakeAisbfOptions, FakeNodeControls } from './fake-aisbf.js';
 import { type HostedProviders, hostProviders } from './hosted-providers.js';
 import { readConfig } from './read-config.js';
@@ -26,7 +26,7 @@ export interface NewUser {
 async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
   await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
   await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
-  const config = JSON.stringify(ownProvider(provider));
+  const config = JSON.stringify(personalProviderConfig(provider));
   await sql.query('INSERT INTO user_providers (user_id, provider_id, config) VALUES (1, ?, ?)', [provider, config]);
 }
 
@@ -99,7 +99,7 @@ export async function openInProcessNode(options: FakeAisbfOptions): Promise<InPr
   const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], pause, log });
   const node = await createNode({ ...options, log }, config, providers);
   const { data } = await modelListing(node);
-  const respond = fetchOf(makeApp(node));
+  const respond = createFetchHandler(makeApp(node));
   return {
     globalToken: GLOBAL_TOKEN,
     models: data.map(({ id }) => String(id)),

@@ -25,7 +25,7 @@ export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
 const KINDS = behaviourSchema.options.map(({ shape }) => shape.kind.value);
 
 /** Returns the kind of behaviour whose name contains the given one, or else is most like it. */
-export const nearestKind = (name: string): string =>
+export const closestBehaviourKind = (name: string): string =>
   KINDS.find((kind) => kind.includes(name.toLowerCase())) ?? closest(name.toLowerCase(), KINDS);
 
 /** Reads the kind from a behaviour, or from a name that was passed in place of one. */
@@ -41,7 +41,7 @@ export function parseBehaviour(behaviour: unknown): Behaviour {
   const kind = kindSchema.safeParse(behaviour).data;
   const schema = behaviourSchema.options.find(({ shape }) => shape.kind.value === kind);
   if (schema === undefined) {
-    const why = kind === undefined ? 'it has no kind.' : `there is no kind ${kind}. Did you mean ${nearestKind(kind)}?`;
+    const why = kind === undefined ? 'it has no kind.' : `there is no kind ${kind}. Did you mean ${closestBehaviourKind(kind)}?`;
     throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of: ${KINDS.join(', ')}.`, { cause: error });
   }
   const problems = error?.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');

@@ -1,4 +1,4 @@
-import { type Completion, firstChoice, wordToRepeat } from './prompt.js';
+import { type Completion, firstModelOfferedInPrompt, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { matchingRules, type ScriptRule } from './script.js';
 
@@ -36,7 +36,7 @@ function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
 export function chatAnswer(state: ProviderState, completionNumber: number, request: Completion): ChatAnswer {
   // For an "autoselect", AISBF asks a model to choose one of several offered models. That selection prompt quotes the client's prompt, so
   // the script must not be applied to it. `state.select` is the choice that a test has set.
-  const firstOfferedModel = firstChoice(request.text);
+  const firstOfferedModel = firstModelOfferedInPrompt(request.text);
   if (firstOfferedModel !== undefined) {
     const selection = `<aisbf_model_autoselection>${state.select ?? firstOfferedModel}</aisbf_model_autoselection>`;
     return { text: wordToRepeat(request.text) ?? selection };

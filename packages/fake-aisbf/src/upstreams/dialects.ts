@@ -1,5 +1,5 @@
 import type { Dialect } from './behaviour.js';
-import { type CompletionContent, type OpenaiForm, ollama, openaiIn, type Protocol, sse } from './response.js';
+import { type CompletionContent, type OpenaiDeviations, ollama, openaiProtocolWith, type Protocol, sse } from './response.js';
 
 // A dialect makes a fake provider imitate the response format of some real providers, such as Azure or a reasoning model.
 
@@ -9,7 +9,7 @@ const AZURE_FILTER_RESULTS = [{ prompt_index: 0, content_filter_results: { hate:
 const TOOL = { id: 'call_1', type: 'function' } as const;
 
 /** Returns the format of a response that calls the tool `name`. A stream sends the name first, then the arguments word by word. */
-function toolCallForm(name: string, argumentsOf: (text: string) => string): OpenaiForm {
+function toolCallForm(name: string, argumentsOf: (text: string) => string): OpenaiDeviations {
   return {
     finish: 'tool_calls',
     message: (text) => ({ content: null, tool_calls: [{ ...TOOL, function: { name, arguments: argumentsOf(text) } }] }),
@@ -26,7 +26,7 @@ function toolCallForm(name: string, argumentsOf: (text: string) => string): Open
  * How each dialect differs from plain OpenAI responses. `finish` is the finish reason, `deltas` are the chunks of a stream, and `pieces`
  * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textInDialect`.
  */
-const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
+const FORMS: Readonly<Record<Dialect, OpenaiDeviations>> = {
   plain: {},
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
   empty: { finish: 'length' },
@@ -59,13 +59,14 @@ const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({
  * Returns the formatter of responses for a dialect of the OpenAI or Ollama protocol.
  * @param tool if given, the response calls this tool, and the response's text becomes the call's arguments
  */
-export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
-  if (name === 'openai') return openaiIn({ ...FORMS[dialect], ...(tool === undefined ? {} : toolCallForm(tool, (text) => text)) });
+export function protocolForDialect(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
+  if (name === 'openai')
+    return openaiProtocolWith({ ...FORMS[dialect], ...(tool === undefined ? {} : toolCallForm(tool, (text) => text)) });
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
 }
 
 /** Returns the text as a model of that dialect would write it, in either protocol. */
-export function textIn(dialect: Dialect, text: CompletionContent['text']): string {
+export function textInDialect(dialect: Dialect, text: CompletionContent['text']): string {
   if (dialect === 'empty') return '';
   return dialect === 'think-tags' ? `${THINK_BLOCK}${text}` : text;
 }
@@ -74,5 +75,5 @@ export function textIn(dialect: Dialect, text: CompletionContent['text']): strin
 const HIDDEN_REASONING_TOKENS = 64;
 
 /** Returns the token counts that a model of that dialect would report. */
-export const usageIn = (dialect: Dialect, usage: CompletionContent['usage']): CompletionContent['usage'] =>
+export const usageInDialect = (dialect: Dialect, usage: CompletionContent['usage']): CompletionContent['usage'] =>
   dialect === 'empty' ? { ...usage, completion: Math.max(usage.completion, HIDDEN_REASONING_TOKENS) } : usage;

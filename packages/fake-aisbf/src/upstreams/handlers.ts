@@ -1,10 +1,10 @@
 import { getResponse, HttpResponse, http, type RequestHandler } from 'msw';
 import { chatAnswer } from './chat-answer.js';
-import { protocolIn, textIn, usageIn } from './dialects.js';
+import { protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
-import { firstChoice, readCompletion } from './prompt.js';
+import { firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
-import { type CompletionContent, inPieces, type Protocol } from './response.js';
+import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
 
 // This file handles the HTTP requests to a fake AI provider. The provider's `behaviour` decides whether it responds normally or fails, and
 // its `dialect` decides which real provider's response format it imitates.
@@ -26,7 +26,7 @@ function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
 }
 
 /** Returns the fetch handler of one fake provider. */
-export function responder(state: ProviderState): (request: Request) => Promise<Response> {
+export function createProviderFetchHandler(state: ProviderState): (request: Request) => Promise<Response> {
   const handlers = [...upstreamHandlers(state)];
   return async (request) => {
     const message = `no such path: ${new URL(request.url).pathname}`;
@@ -41,26 +41,26 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
   // AISBF's own prompt that asks for a choice of model always gets the plain dialect: no operator would use a model with unusable replies for it.
-  const isSelectionPrompt = firstChoice(text) !== undefined;
+  const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
   const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');
   const answer = chatAnswer(state, number, completion);
-  const protocol = protocolIn(dialect, protocolName, answer.tool);
+  const protocol = protocolForDialect(dialect, protocolName, answer.tool);
   const content: CompletionContent = {
     provider: state.name,
     number,
     model,
-    text: answer.tool === undefined ? textIn(dialect, answer.text) : answer.text,
-    usage: usageIn(dialect, usageOf(state)),
+    text: answer.tool === undefined ? textInDialect(dialect, answer.text) : answer.text,
+    usage: usageInDialect(dialect, usageOf(state)),
   };
   const { kind } = state.behaviour;
   if (kind === 'broken-json') return malformedResponse(stream, protocol);
   const isTruncated = kind === 'truncated-stream';
   if (stream)
-    return new HttpResponse(inPieces(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
+    return new HttpResponse(chunkedBody(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
   if (!isTruncated) return HttpResponse.json(protocol.whole(content));
   const body = JSON.stringify(protocol.whole(content));
   const startOfBody = [body.slice(0, 10), body.slice(10, 20)];
-  return new HttpResponse(inPieces(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
+  return new HttpResponse(chunkedBody(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
 }
 
 async function handleEmbeddings(state: ProviderState, request: Request): Promise<Response> {

@@ -53,7 +53,7 @@ const MODEL_ID = /<model_id>(.*?)<\/model_id>/s;
  * For an "autoselect", AISBF sends a prompt that asks for a choice among listed models. This returns the first model offered in such a
  * prompt, or undefined for any other prompt. It reads the last list, because the instructions before it contain an example list.
  */
-export function firstChoice(text: string): string | undefined {
+export function firstModelOfferedInPrompt(text: string): string | undefined {
   const list = [...text.matchAll(MODEL_LIST)].at(-1)?.[1];
   return list === undefined ? undefined : MODEL_ID.exec(list)?.[1]?.trim();
 }

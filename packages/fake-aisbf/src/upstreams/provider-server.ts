@@ -3,7 +3,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { LOOPBACK } from '../net/loopback.js';
 import { holdPort, type PortHold, portOf } from '../net/port-hold.js';
-import { responder } from './handlers.js';
+import { createProviderFetchHandler } from './handlers.js';
 import { readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 
@@ -48,7 +48,7 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
 
 /** Returns a Node.js request listener that records each request and responds as the provider. */
 export function providerListener(state: ProviderState): RequestListener {
-  const respond = responder(state);
+  const respond = createProviderFetchHandler(state);
   const recordAndRespond = async (request: Request): Promise<Response> => {
     const { pathname } = new URL(request.url);
     const body: unknown = await request

@@ -30,7 +30,7 @@ const splitIntoWords = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
 const nowSeconds = () => Math.floor(Date.now() / 1000);
 
 /** The ways in which a provider's responses differ from plain OpenAI responses. */
-export interface OpenaiForm {
+export interface OpenaiDeviations {
   /** The finish reason. The default is `stop`. */
   readonly finish?: string;
   /** Extra fields for the completion and for each chunk. */
@@ -45,7 +45,7 @@ export interface OpenaiForm {
 }
 
 /** Returns the OpenAI protocol with the differences that `form` describes. */
-export function openaiIn(form: OpenaiForm): Protocol {
+export function openaiProtocolWith(form: OpenaiDeviations): Protocol {
   const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = form;
   const commonFields = ({ provider, number, model }: CompletionContent, object: string) => ({
     id: `chatcmpl-${provider}-${number}`,
@@ -97,7 +97,7 @@ function openaiUsage({ prompt, completion }: CompletionContent['usage']) {
 const PIECES_BEFORE_CUT = 2;
 
 /** Returns a body that is sent piece by piece. With `cut`, the connection breaks after the first pieces. */
-export function inPieces(pieces: readonly string[], cut: boolean): ReadableStream<Uint8Array> {
+export function chunkedBody(pieces: readonly string[], cut: boolean): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
   const queue = cut ? pieces.slice(0, PIECES_BEFORE_CUT) : [...pieces];
   return new ReadableStream({

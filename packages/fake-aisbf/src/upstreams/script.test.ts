@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { responder } from './handlers.js';
+import { createProviderFetchHandler } from './handlers.js';
 import { ProviderState } from './provider-state.js';
 import { parseScript, type ScriptRule } from './script.js';
 
 function post(script: readonly ScriptRule[], path: string, body: object, provider = 'alpha'): Promise<Response> {
   const state = new ProviderState(provider);
   state.script = script;
-  return responder(state)(new Request(`http://provider.invalid${path}`, { method: 'POST', body: JSON.stringify(body) }));
+  return createProviderFetchHandler(state)(new Request(`http://provider.invalid${path}`, { method: 'POST', body: JSON.stringify(body) }));
 }
 
 const messageSchema = z.object({

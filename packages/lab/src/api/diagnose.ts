@@ -16,7 +16,7 @@ const optionsSchema = z.strictObject({
 /** The checker is loaded on first use, so that a lab also runs without it. */
 async function loadChecker() {
   try {
-    const [{ allChecks }, { checkLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
+    const [{ allChecks }, { runChecksOnLab: checkLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
     return { allChecks, checkLab };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);

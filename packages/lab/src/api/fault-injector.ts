@@ -3,7 +3,7 @@ import { LabUsageError } from '../errors.js';
 import type { Fault } from '../faults/define-fault.js';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault, findTarget, parseRequest } from '../faults/find-fault.js';
-import { proveInForce } from '../faults/with-faults.js';
+import { assertFaultIsActive } from '../faults/with-faults.js';
 import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
@@ -47,7 +47,7 @@ export class FaultInjector {
       if (!hasCacheFault) await clearResponseCaches(this.#lab);
       try {
         await fault.inject();
-        await proveInForce(fault, active);
+        await assertFaultIsActive(fault, active);
       } catch (error) {
         await fault.revert();
         throw error;

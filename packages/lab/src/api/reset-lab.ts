@@ -2,7 +2,7 @@ import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { clearProviderCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
-import { proveStarted } from '../ready.js';
+import { ensureStartedNodeReady } from '../ready.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import type { FaultInjector } from './fault-injector.js';
 
@@ -10,7 +10,7 @@ import type { FaultInjector } from './fault-injector.js';
 async function restoreNode(lab: Lab, node: LabNode, mustRestart: boolean): Promise<void> {
   if (node.running() && !mustRestart) return node.thaw();
   await node.restart();
-  await proveStarted(lab, node);
+  await ensureStartedNodeReady(lab, node);
 }
 
 /** Implements {@link Lab.reset}: undoes everything that a test changed, and injects the faults that the lab was started with again. */

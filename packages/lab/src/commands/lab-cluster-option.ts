@@ -3,12 +3,12 @@ import { plural } from 'aisbf-check/commands';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import { LabUsageError } from '../errors.js';
 import type { LabOptions } from '../lab-options.js';
-import type { UserFile } from '../user-files/lab-cluster-file.js';
+import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 
 /** A user's cluster file, which describes their real cluster, and the options of a lab that imitates that cluster. */
 export interface UserLab {
-  readonly file: UserFile;
+  readonly file: UserClusterFile;
   readonly options: LabOptions;
 }
 
@@ -29,7 +29,7 @@ function namesClusterFile(command: readonly string[], path: string): boolean {
  * @param command the command that will run in the lab
  * @throws if the file or the test specs that it lists are invalid, or if the command would reach the real addresses in the file
  */
-export async function userLabFor(
+export async function planLabFromClusterFile(
   path: string,
   { release, writeCluster }: RelatedOptions,
   command: readonly string[],

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Lab } from '../lab.js';
-import { type UserFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { mysqlClientOptions, playbookVariables } from './playbook-variables.js';
 
 /** The files through which a command finds the lab. They are in the lab's folder, which is removed even if this process is killed. */
@@ -32,7 +32,7 @@ async function writeDefaultClusterFile(lab: Lab): Promise<string> {
  * Writes the cluster file, an environment file and a login file for the `mysql` client. Only the owner can read them.
  * @param userFile the user's real cluster file, if the lab imitates that cluster; the lab then writes a copy with its own addresses
  */
-export async function writeLabFiles(lab: Lab, userFile?: UserFile): Promise<LabFiles> {
+export async function writeLabFiles(lab: Lab, userFile?: UserClusterFile): Promise<LabFiles> {
   const clusterFile = await (userFile === undefined ? writeDefaultClusterFile(lab) : writeLabClusterFile(lab, userFile));
   const envFile = join(labFolder(lab), 'lab.env');
   const mysqlLogin = join(labFolder(lab), 'my.cnf');

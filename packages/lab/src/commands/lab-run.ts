@@ -9,7 +9,7 @@ import { omitUndefined } from '../omit-undefined.js';
 import { labFrom } from '../reproduce/lab-file.js';
 import { startLab } from '../start-lab.js';
 import { readDataFile } from '../user-files/read-data-file.js';
-import { userLabFor } from './lab-cluster-option.js';
+import { planLabFromClusterFile } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { type LabFiles, writeLabFiles } from './lab-files.js';
 
@@ -103,7 +103,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     await installReal({ log, ...(options.release === undefined ? {} : { releases: [options.release] }) });
     return 0;
   }
-  const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, log);
+  const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);
   const rebuiltOptions = async (): Promise<LabOptions> => (options.from === undefined ? {} : labFrom(options.from));
   const baseOptions = userLab?.options ?? (await rebuiltOptions());
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);

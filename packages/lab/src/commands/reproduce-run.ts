@@ -6,9 +6,9 @@ import { readNamedRecord } from 'aisbf-check/runs';
 import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { anonymise } from '../reproduce/anonymise.js';
-import { minimise } from '../reproduce/minimise.js';
-import { recordedShape } from '../reproduce/recorded-shape.js';
-import { type Search, searchFaults, type Trial } from '../reproduce/search.js';
+import { minimiseReproduction } from '../reproduce/minimise.js';
+import { labShapeFromRun } from '../reproduce/recorded-shape.js';
+import { type ReproductionTrial, type Search, searchFaults } from '../reproduce/search.js';
 import { writeReproduction } from '../reproduce/write-reproduction.js';
 
 // A run record holds the requests and responses of one run of the checker. `reproduce` rebuilds the recorded cluster as a lab and runs
@@ -32,12 +32,12 @@ export interface ReproduceCommandOptions {
 /** A trial whose similarity to the record (from 0 to 1) is at most this far below the best one counts as an alternative. */
 const SIMILARITY_TOLERANCE = 0.05;
 
-function describeMatch({ likeness }: Trial): string {
+function describeMatch({ likeness }: ReproductionTrial): string {
   const { same: reproduced, of: recorded, more: additional } = likeness;
   return `${reproduced} of ${recorded} failures${additional === 0 ? '' : `, and ${additional} that the record does not have`}`;
 }
 
-function trialLine(trial: Trial): string {
+function trialLine(trial: ReproductionTrial): string {
   const faults = trial.faults.join(' with ');
   if (trial.failed !== undefined) return `${faults}: not tried: ${trial.failed}`;
   return `${faults}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`;
@@ -47,7 +47,7 @@ const defaultFolder = (record: string, cwd: string): string =>
   join(cwd, 'reports', `reproduce-${basename(record).replace(/\.ndjson$/, '')}`);
 
 /** Returns the other trials that match the record almost as well as the best one, so that the record cannot rule them out. */
-function alternativesIn({ best, trials }: Search): readonly Trial[] {
+function alternativesIn({ best, trials }: Search): readonly ReproductionTrial[] {
   const minSimilarity = (best?.likeness.share ?? 1) - SIMILARITY_TOLERANCE;
   return trials.filter((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= minSimilarity);
 }
@@ -99,7 +99,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     );
   }
   // The shape describes the cluster's nodes, identities and routes. Its `madeUp` lists what the lab had to invent.
-  const originalShape = recordedShape(assessment.view);
+  const originalShape = labShapeFromRun(assessment.view);
   const { recorded, shape } = options.anonymise ? anonymise(assessment, originalShape) : { recorded: assessment, shape: originalShape };
   const { document } = recorded;
   const { nodes, identities, routes } = shape.spec;
@@ -115,7 +115,9 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const [finding] = document.findings;
   const shouldMinimise = options.minimise === true && best?.findsTheSame === true && finding !== undefined;
   const minimal = shouldMinimise
-    ? await minimise(shape, best.faults, finding, best.checks ?? finding.checks, searchOptions, (line) => log(`still fails with ${line}`))
+    ? await minimiseReproduction(shape, best.faults, finding, best.checks ?? finding.checks, searchOptions, (line) =>
+        log(`still fails with ${line}`),
+      )
     : undefined;
   if (best !== undefined)
     await writeReproduction(folder, { ...shape, spec: minimal?.spec ?? shape.spec }, best, document, minimal?.checks ?? best.checks);

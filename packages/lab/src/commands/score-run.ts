@@ -4,12 +4,12 @@ import type { Io } from 'aisbf-check/commands';
 import { onInterrupt, takesColor } from 'aisbf-check/commands';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
-import { caseName, isQuiet, isRight, sizeText } from '../score/case.js';
+import { caseName, isFaultCasePassed, isHealthyCasePassed, sizeText } from '../score/case.js';
 import type { ScoreOptions } from '../score/plan.js';
 import { runScore, type ScoreProgress } from '../score/run-score.js';
-import { scoreText, totals } from '../score/score-text.js';
+import { scoreText, scoreTotals } from '../score/score-text.js';
 import { unforeseenText, unforeseenTotals } from '../score/unforeseen-text.js';
-import { scoreWithoutSignature, type UnforeseenOutcome } from '../score/without-signature.js';
+import { scoreWithMatchingRulesDisabled, type UnforeseenOutcome } from '../score/without-signature.js';
 
 /** The options of `aisbf-check score`, which measures how well the diagnosis finds injected faults. The help in score.ts describes each. */
 export interface ScoreCommandOptions {
@@ -43,7 +43,7 @@ const MAX_JOBS = 8;
 const DEFAULT_HEALTHY_LABS = { fake: 20, real: 5 } as const;
 
 /** Returns how many labs to run at once: 1 per core, or 1 per 2 cores for real nodes and containers, limited by the free memory. */
-export function jobsFor({ engine, nodeKind }: ScoreCommandOptions): number {
+export function concurrentLabCount({ engine, nodeKind }: ScoreCommandOptions): number {
   const cores = availableParallelism();
   const byCores = nodeKind === 'real' || engine === 'docker' ? Math.floor(cores / 2) : cores;
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
@@ -63,10 +63,10 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
     },
     fault(outcome) {
       const { seconds, failed } = outcome;
-      printCase(isRight(outcome), `${caseName(outcome)} (${seconds} s)${failed === null ? '' : `: ${failed}`}`);
+      printCase(isFaultCasePassed(outcome), `${caseName(outcome)} (${seconds} s)${failed === null ? '' : `: ${failed}`}`);
     },
     healthy(outcome) {
-      printCase(isQuiet(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);
+      printCase(isHealthyCasePassed(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);
     },
   };
 }
@@ -78,7 +78,7 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
  */
 async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
   const outcomes: UnforeseenOutcome[] = [];
-  for await (const outcome of scoreWithoutSignature(folder)) outcomes.push(outcome);
+  for await (const outcome of scoreWithMatchingRulesDisabled(folder)) outcomes.push(outcome);
   const rows = unforeseenTotals(outcomes);
   stdout.write(json ? `${JSON.stringify({ version: 1, totals: rows, faults: outcomes }, null, 2)}\n` : unforeseenText(outcomes));
   return rows.every(({ isEnough }) => isEnough) ? 0 : 1;
@@ -107,16 +107,16 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
     ...omitUndefined({ completions: options.completions }),
     seed,
     draws: options.draws ?? 0,
-    jobs: Math.max(1, options.jobs ?? jobsFor(options)),
+    jobs: Math.max(1, options.jobs ?? concurrentLabCount(options)),
     ...omitUndefined({ release: options.release, records: options.records }),
   };
   io.stderr.write(`score: seed ${seed}, ${plan.jobs} labs at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
   using interrupt = onInterrupt(io.stderr);
   const result = await runScore(plan, createProgressPrinter(io), interrupt.signal);
   const { engine, nodeKind } = plan;
-  const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: totals(result), ...result };
+  const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: scoreTotals(result), ...result };
   io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));
   const finished = interrupt.signal.aborted === false;
-  const allPassed = finished && result.faults.every(isRight) && result.healthy.every(isQuiet);
+  const allPassed = finished && result.faults.every(isFaultCasePassed) && result.healthy.every(isHealthyCasePassed);
   return allPassed ? 0 : 1;
 }

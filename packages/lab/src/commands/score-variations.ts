@@ -1,11 +1,17 @@
 import { randomInt } from 'node:crypto';
 import { type Io, onInterrupt } from 'aisbf-check/commands';
 import { LabUsageError } from '../errors.js';
-import { notRun, outcomeText, type VariationOutcome, variationsText, variationTotals } from '../score/variations/outcome.js';
+import {
+  notRunVariationOutcome,
+  outcomeText,
+  type VariationOutcome,
+  variationsText,
+  variationTotals,
+} from '../score/variations/outcome.js';
 import { type VariationCase, type VariationPlan, variationCases } from '../score/variations/plan.js';
 import { runCases } from '../score/variations/run-cases.js';
 import { StoredCases } from '../score/variations/stored-cases.js';
-import { jobsFor, type ScoreCommandOptions } from './score-run.js';
+import { concurrentLabCount, type ScoreCommandOptions } from './score-run.js';
 
 // A variation is an unusual but healthy cluster setup. `score --variations` tests the diagnosis on each variation alone, and on pairs of a
 // variation and a fault. With `--records`, each case's run is stored in a folder, so that a later call can resume or evaluate it again.
@@ -62,14 +68,14 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   }
   const { seed, nodeKind } = plan;
   stderr.write(`score: seed ${seed}, ${nodeKind} nodes; cases: ${cases.length}, judged on kept records: ${outcomes.length}\n`);
-  if (options.judgeOnly) outcomes.push(...pending.map((variationCase) => notRun(variationCase, 'it has no record')));
+  if (options.judgeOnly) outcomes.push(...pending.map((variationCase) => notRunVariationOutcome(variationCase, 'it has no record')));
   else {
     using interrupt = onInterrupt(stderr);
     const done = (outcome: VariationOutcome): void => {
       outcomes.push(outcome);
       stderr.write(`score: ${outcomes.length}/${cases.length} ${outcomeText(outcome)}\n`);
     };
-    const jobs = Math.max(1, options.jobs ?? jobsFor(options));
+    const jobs = Math.max(1, options.jobs ?? concurrentLabCount(options));
     await runCases(pending, { seed, nodeKind, kept: storedCases, done, signal: interrupt.signal, jobs });
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };

@@ -1,5 +1,5 @@
 import type { BalancerUpstream } from '../net/balancer.js';
-import { dockerFile } from './settings.js';
+import { readDockerFolderFile } from './settings.js';
 
 /** The settings from which the configuration file of nginx or HAProxy is rendered. */
 export interface BalancerState {
@@ -45,7 +45,7 @@ function nginxConfig(state: BalancerState): string {
   // nginx rejects an upstream block without a server, so an empty list becomes one server that is down.
   const servers =
     upstreams.length === 0 ? ['server 127.0.0.1:9 down;'] : upstreams.map((upstream) => `server ${addressOf(upstream)} ${options};`);
-  return fillTemplate(dockerFile('nginx.conf.template'), {
+  return fillTemplate(readDockerFolderFile('nginx.conf.template'), {
     UPSTREAMS: indentLines('    ', servers),
     NAMES: indentLines(
       '    ',
@@ -71,7 +71,7 @@ const HAPROXY_EJECT_OPTIONS = ' check inter 1h observe layer4 error-limit 1 on-e
 function haproxyConfig(state: BalancerState): string {
   const { upstreams, header, dropped } = state;
   if (state.buffering) throw new Error('Failed to set up HAProxy: it cannot buffer responses. Please use nginx for that.');
-  return fillTemplate(dockerFile('haproxy.cfg.template'), {
+  return fillTemplate(readDockerFolderFile('haproxy.cfg.template'), {
     UPSTREAMS: indentLines(
       '  ',
       upstreams.map((upstream) => `server ${upstream.name} ${addressOf(upstream)}${state.ejecting ? HAPROXY_EJECT_OPTIONS : ''}`),

@@ -2,12 +2,12 @@ import { mkdir, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { createEdits } from '../edits.js';
+import { createEditableValue } from '../edits.js';
 import { acceptsConnections } from '../faults/observe/tcp.js';
 import type { LabBalancer } from '../lab-parts.js';
 import type { BalancerUpstream } from '../net/balancer.js';
 import type { Endpoint } from '../net/endpoint.js';
-import { startWire } from '../net/wire.js';
+import { startTcpFaultProxy } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
@@ -71,7 +71,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     ready: (starting) => isLoaded(starting.addressIn(sharedNetwork), FIRST_GENERATION),
   });
   const endpointOf = (generation: number): Endpoint => ({ host: container.addressIn(sharedNetwork), port: portOf(generation) });
-  const proxy = await startWire({ name: 'client->balancer', to: endpointOf(FIRST_GENERATION) });
+  const proxy = await startTcpFaultProxy({ name: 'client->balancer', to: endpointOf(FIRST_GENERATION) });
 
   let generation = FIRST_GENERATION;
   let pendingReloads = 0;
@@ -126,7 +126,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
   return {
     container,
     url: `http://${LOOPBACK}:${proxy.port}`,
-    upstreams: createEdits(options.upstreams, (upstreams) => change({ upstreams })),
+    upstreams: createEditableValue(options.upstreams, (upstreams) => change({ upstreams })),
     dropRequestHeader: (name, on = true) =>
       change({ dropped: [...state.dropped.filter((other) => other !== name), ...(on ? [name] : [])] }),
     bufferResponses: (buffering) => change({ buffering }),

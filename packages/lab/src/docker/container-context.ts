@@ -1,11 +1,11 @@
-import type { Warden } from '../process/warden.js';
+import type { LabWatchdog } from '../process/warden.js';
 import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';
 
 /** The shared resources that are needed to start any container of a lab. */
 export interface ContainerContext {
   /** The watchdog that cleans up after the lab. Its `dir` is the lab's temporary folder. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   /** The network that MySQL, Redis, the balancer and its nodes share. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
 }

@@ -1,10 +1,10 @@
 import type { StartedTestContainer } from 'testcontainers';
 import { runtimeClient } from './connect.js';
 import { readExitInfo } from './exit-info.js';
-import { labelsOf, nameIn } from './labels.js';
-import { LogRing } from './log-ring.js';
+import { dockerLabelsFor, dockerNameFor } from './labels.js';
+import { LogTailBuffer } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
-import { type ReadyCheck, readyWhen } from './ready-when.js';
+import { type ReadyCheck, toWaitStrategy } from './ready-when.js';
 import { untilReady } from './until-ready.js';
 
 /** Describes a container to start. */
@@ -82,7 +82,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   const docker = client.container.dockerode;
   const [firstNetwork, ...otherNetworks] = plan.networks;
   if (firstNetwork === undefined) throw new Error(`Failed to start ${plan.part}: it has no network. Please report this.`);
-  const log = new LogRing();
+  const log = new LogTailBuffer();
   const ports = plan.ends === true ? [] : plan.ports;
   const state = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
 
@@ -151,7 +151,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       await leaveUnplannedNetworks(id);
     }
   }
-  const strategy = readyWhen(async (id) => {
+  const strategy = toWaitStrategy(async (id) => {
     const ended = watchExit(id);
     await refresh(id);
     if (plan.ends !== true) return untilReady(plan, addressLookup, ended);
@@ -159,8 +159,8 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     await log.complete();
   }, plan.readyTimeoutMs);
   const builder = new NetworkedContainer(plan.image)
-    .withName(nameIn(folder, plan.part))
-    .withLabels(labelsOf(folder, plan.part))
+    .withName(dockerNameFor(folder, plan.part))
+    .withLabels(dockerLabelsFor(folder, plan.part))
     .withHostname(plan.hostname ?? plan.part)
     .withNetworkMode(firstNetwork.name)
     .withNetworkAliases(...aliasesOf(plan))

@@ -5,15 +5,15 @@ import { balancerUpstreams } from '../balancer-upstreams.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { serverSeed } from '../files/seed-sql.js';
 import type { ContainerChoices } from '../lab-options.js';
-import { startWire } from '../net/wire.js';
-import { chooseAdvice } from '../process/package-files.js';
-import { startWarden, type Warden } from '../process/warden.js';
+import { startTcpFaultProxy } from '../net/wire.js';
+import { adviceForRepositoryOrPackage } from '../process/package-files.js';
+import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { startBalancerContainer } from './balancer-container.js';
 import { connectDocker, type Docker } from './connect.js';
 import { chooseImages, ImageMissing, type LabImages } from './images.js';
-import { markFolder, removeLabContainers, sweepDocker } from './leftovers.js';
+import { markLabAsUsingDocker, removeContainersOfAllDeadLabs, removeLabContainers } from './leftovers.js';
 import { startMysqlContainer } from './mysql-container.js';
 import { makeNetwork } from './networks.js';
 import { startRedisContainer } from './redis-container.js';
@@ -31,7 +31,7 @@ const SHARED_NETWORK = 'front';
  * Creates the networks and starts MySQL, Redis, the fake providers (`upstreams`), the nodes' TCP proxies and the balancer.
  * @param warden the watchdog that cleans up after the lab; its `dir` is the lab's temporary folder
  */
-async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden: Warden): Promise<RunningLab> {
+async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden: LabWatchdog): Promise<RunningLab> {
   const { secrets } = plan;
   const nodeSpecs = [plan.spec.staging, ...plan.spec.nodes];
   const { dir } = warden;
@@ -87,7 +87,7 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
       const network = nodeNetworks[nodeSpecs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);
       const server = await startMysqlContainer(context, { name, image: images.database, reachedFrom: [network] }, password);
-      const proxy = await startWire({
+      const proxy = await startTcpFaultProxy({
         name: `${node.spec.id}->${name}`,
         to: server.endpointIn(network),
         from: network.gateway,
@@ -136,7 +136,7 @@ async function tryConnect(): Promise<Docker | string> {
     return await connectDocker();
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return `no container engine responds (${why}). ${chooseAdvice('Please start Docker, or as root run: node scripts/ensure-docker.mjs', 'Please start Docker')}`;
+    return `no container engine responds (${why}). ${adviceForRepositoryOrPackage('Please start Docker, or as root run: node scripts/ensure-docker.mjs', 'Please start Docker')}`;
   }
 }
 
@@ -166,10 +166,10 @@ export const dockerEngine: Engine = {
   },
   async start(plan) {
     const docker = await connectDocker();
-    const [images] = await Promise.all([chooseImages(docker, plan.containers ?? {}), sweepDocker(docker)]);
-    const warden = await startWarden();
+    const [images] = await Promise.all([chooseImages(docker, plan.containers ?? {}), removeContainersOfAllDeadLabs(docker)]);
+    const warden = await startLabWatchdog();
     // The mark tells a later cleanup that this lab has containers, in case this process dies.
-    await markFolder(warden.dir);
+    await markLabAsUsingDocker(warden.dir);
     try {
       return await buildLab(plan, docker, images, warden);
     } catch (error) {

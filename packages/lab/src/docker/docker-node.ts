@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { LOOPBACK } from 'fake-aisbf/net';
-import { createEdits } from '../edits.js';
+import { createEditableValue } from '../edits.js';
 import { writeHome } from '../files/write-home.js';
 import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
@@ -61,7 +61,7 @@ export interface DockerNode extends LabNode {
   readonly docker: NodeContainer;
 }
 
-export function homeOf(folder: string, node: SpecNode): string {
+export function dockerNodeHomeDir(folder: string, node: SpecNode): string {
   return path.join(folder, 'nodes', node.id);
 }
 
@@ -79,7 +79,7 @@ function proxyVariables(url: string): Readonly<Record<string, string>> {
 /** Creates a lab node that runs in its own container. It does not start the node. */
 export function createDockerNode(context: ContainerContext, options: DockerNodeOptions): DockerNode {
   const { spec, home, wires, egress, network, front } = options;
-  const setup = createEdits(options.setup);
+  const setup = createEditableValue(options.setup);
   const extras: NodeExtras = {};
   let container: LabContainer | undefined;
 

@@ -1,13 +1,13 @@
 import type { ContainerChoices } from '../lab-options.js';
-import { chooseAdvice } from '../process/package-files.js';
+import { adviceForRepositoryOrPackage } from '../process/package-files.js';
 import type { Docker } from './connect.js';
 
 /** A role is a program for which a lab can need a Docker image. `node` (Node.js) runs fake nodes, and `aisbf` runs real ones. */
 export const ROLES = ['mysql', 'mariadb', 'redis', 'valkey', 'nginx', 'haproxy', 'node', 'aisbf'] as const;
-export type Role = (typeof ROLES)[number];
+export type ImageRole = (typeof ROLES)[number];
 
 /** The default image for each role. */
-export const PUBLIC_IMAGES: Readonly<Record<Role, string>> = {
+export const PUBLIC_IMAGES: Readonly<Record<ImageRole, string>> = {
   mysql: 'mysql:8.4',
   mariadb: 'mariadb:11',
   redis: 'redis:7',
@@ -22,7 +22,7 @@ export const PUBLIC_IMAGES: Readonly<Record<Role, string>> = {
 const SUBSTITUTE_TAG_PREFIX = 'aisbf-check/';
 
 export interface ChosenImage {
-  readonly role: Role;
+  readonly role: ImageRole;
   readonly image: string;
 }
 
@@ -36,7 +36,7 @@ export interface LabImages {
 export class ImageMissing extends Error {}
 
 /** Returns the name of the environment variable that overrides a role's image. */
-export function imageVariable(role: Role): string {
+export function imageVariable(role: ImageRole): string {
   return `AISBF_CHECK_IMAGE_${role.toUpperCase()}`;
 }
 
@@ -45,13 +45,13 @@ function withDefaultTag(tag: string): string {
 }
 
 /** Returns the image that an option or an environment variable sets for a role, if any. */
-function configuredImage(role: Role, choices: ContainerChoices): string | undefined {
+function configuredImage(role: ImageRole, choices: ContainerChoices): string | undefined {
   const image = choices.images?.[role] ?? process.env[imageVariable(role)];
   return image === '' ? undefined : image;
 }
 
 /** Returns a role's image if it is present locally: the configured one or, if none is configured, the default or a substitute. */
-function localImage(role: Role, choices: ContainerChoices, tags: readonly string[]): string | undefined {
+function localImage(role: ImageRole, choices: ContainerChoices, tags: readonly string[]): string | undefined {
   const configured = configuredImage(role, choices);
   if (configured !== undefined) return tags.includes(withDefaultTag(configured)) ? configured : undefined;
   if (tags.includes(PUBLIC_IMAGES[role])) return PUBLIC_IMAGES[role];
@@ -67,7 +67,7 @@ async function pullImage(docker: Docker, image: string): Promise<void> {
  * Picks the first of these alternative roles whose image is present locally, or else pulls the image of the first.
  * If an image is configured for any of them, only the configured roles are considered.
  */
-async function chooseImage<R extends Role>(
+async function chooseImage<R extends ImageRole>(
   docker: Docker,
   roles: readonly R[],
   choices: ContainerChoices,
@@ -89,7 +89,7 @@ async function chooseImage<R extends Role>(
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ImageMissing(
       // `adviceForRepositoryOrPackage` picks the first wording in the source repository, and the second in an installed package.
-      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${chooseAdvice('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
+      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${adviceForRepositoryOrPackage('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
       { cause },
     );
   }
@@ -102,7 +102,7 @@ async function chooseImage<R extends Role>(
  */
 export async function chooseImages(docker: Docker, choices: ContainerChoices): Promise<LabImages> {
   const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-  const pick = <R extends Role>(...roles: readonly R[]) => chooseImage(docker, roles, choices, tags);
+  const pick = <R extends ImageRole>(...roles: readonly R[]) => chooseImage(docker, roles, choices, tags);
   const database = choices.database === undefined ? pick('mysql', 'mariadb') : pick(choices.database);
   const cache = choices.cache === undefined ? pick('redis', 'valkey') : pick(choices.cache);
   const pendingImages = [database, cache, pick(choices.balancer ?? 'nginx'), pick(choices.node ?? 'node')] as const;

@@ -7,11 +7,11 @@ export const LAB_LABEL = 'dev.aisbf-check.lab';
 export const PART_LABEL = 'dev.aisbf-check.part';
 
 /** Returns the labels of a container or network. `part` is its name within the lab, such as `mysql`. */
-export function labelsOf(folder: string, part: string): Record<string, string> {
+export function dockerLabelsFor(folder: string, part: string): Record<string, string> {
   return { [LAB_LABEL]: folder, [PART_LABEL]: part };
 }
 
 /** Returns the Docker name of a container or network. Names are global to the machine, so they include the lab's folder name. */
-export function nameIn(folder: string, part: string): string {
+export function dockerNameFor(folder: string, part: string): string {
   return `${path.basename(folder)}-${part}`;
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAbandoned } from '../process/lab-folder.js';
 import { connectDocker, type Docker } from './connect.js';
-import { labsIn, removeLabelled, removeLeftovers } from './remove-labelled.js';
+import { listLabFoldersInDocker, removeDockerResourcesOfLab, removeLeftovers } from './remove-labelled.js';
 
 /** A file of this name in a lab's folder tells the cleanup that the lab has containers or networks in Docker. */
 const MARKER_FILE = 'docker';
@@ -12,18 +12,18 @@ const MARKER_FILE = 'docker';
 const markerPath = (folder: string): string => path.join(folder, MARKER_FILE);
 
 /** Marks a lab as using Docker. Call it before creating the lab's first container or network. */
-export async function markFolder(folder: string): Promise<void> {
+export async function markLabAsUsingDocker(folder: string): Promise<void> {
   await writeFile(markerPath(folder), '');
 }
 
 /** Removes the containers and networks of a lab that this process started. */
 export async function removeLabContainers(docker: Docker, folder: string): Promise<void> {
-  await removeLabelled(docker, folder);
+  await removeDockerResourcesOfLab(docker, folder);
   await rm(markerPath(folder), { force: true });
 }
 
 /** Removes the containers and networks of a lab whose process has died. If Docker does not respond, a later `removeContainersOfAllDeadLabs` does it. */
-export async function removeMarked(folder: string): Promise<void> {
+export async function removeContainersOfDeadLab(folder: string): Promise<void> {
   if (!existsSync(markerPath(folder))) return;
   const docker = await connectDocker().catch(() => undefined);
   if (docker === undefined) return;
@@ -34,7 +34,7 @@ export async function removeMarked(folder: string): Promise<void> {
 }
 
 /** Removes the containers and networks of all labs whose process has died. Running labs are not touched. */
-export async function sweepDocker(docker: Docker): Promise<void> {
-  const folders = (await labsIn(docker)).filter(isAbandoned);
+export async function removeContainersOfAllDeadLabs(docker: Docker): Promise<void> {
+  const folders = (await listLabFoldersInDocker(docker)).filter(isAbandoned);
   await Promise.all(folders.map((folder) => removeLeftovers(docker, folder)));
 }

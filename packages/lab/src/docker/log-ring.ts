@@ -3,7 +3,7 @@ import { finished } from 'node:stream/promises';
 const MAX_LINES = 200;
 
 /** Keeps the last lines of a container's log in memory, so that they can be read after the container is removed. */
-export class LogRing {
+export class LogTailBuffer {
   #lines: string[] = [];
   #partialLine = '';
   #streamsEnded: Promise<void> = Promise.resolve();

@@ -2,7 +2,7 @@ import type { Mariadb } from '../stores/mariadb.js';
 import { queryAsRoot } from '../stores/mysql-root.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
 import { storeSettings } from './settings.js';
-import { type StoreContainer, startStore } from './store-container.js';
+import { type StoreContainer, startStoreContainer } from './store-container.js';
 import { DATABASE_PORT } from './store-ports.js';
 
 /** The public MySQL image initialises its data folder on the first start, which is slow. */
@@ -15,7 +15,7 @@ export async function startMysqlContainer(
   password: string,
 ): Promise<Mariadb & StoreContainer> {
   const env = { MYSQL_ROOT_PASSWORD: password, MARIADB_ROOT_PASSWORD: password };
-  const store = await startStore(context, component, {
+  const store = await startStoreContainer(context, component, {
     port: DATABASE_PORT,
     command: storeSettings(component.image.role),
     env,

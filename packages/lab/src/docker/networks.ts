@@ -1,5 +1,5 @@
 import type { Docker } from './connect.js';
-import { labelsOf, nameIn } from './labels.js';
+import { dockerLabelsFor, dockerNameFor } from './labels.js';
 
 export interface LabNetwork {
   readonly name: string;
@@ -10,11 +10,11 @@ export interface LabNetwork {
 
 /** Creates a bridge network whose containers publish ports on loopback only. `folder` identifies the lab, and `shortName` the network in it. */
 export async function makeNetwork(docker: Docker, folder: string, shortName: string): Promise<LabNetwork> {
-  const name = nameIn(folder, shortName);
+  const name = dockerNameFor(folder, shortName);
   const network = await docker.createNetwork({
     Name: name,
     Driver: 'bridge',
-    Labels: labelsOf(folder, shortName),
+    Labels: dockerLabelsFor(folder, shortName),
     Options: { 'com.docker.network.bridge.host_binding_ipv4': '127.0.0.1' },
   });
   const { IPAM, Id } = await network.inspect();

@@ -5,7 +5,7 @@ import type { LabNetwork } from './networks.js';
 export type ReadyCheck = (container: { addressIn(network: LabNetwork): string; published(port: number): number }) => Promise<boolean>;
 
 /** Wraps `ready` as a Testcontainers wait strategy. `ready` must enforce the timeout itself. */
-export function readyWhen(ready: (containerId: string) => Promise<void>, timeoutMs: number): WaitStrategy {
+export function toWaitStrategy(ready: (containerId: string) => Promise<void>, timeoutMs: number): WaitStrategy {
   const strategy: WaitStrategy = {
     waitUntilReady: (container) => ready(container.id),
     withStartupTimeout: () => strategy,

@@ -2,7 +2,7 @@ import type { RedisServer } from '../stores/redis.js';
 import { sendRedis } from '../stores/redis-commands.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
 import { storeSettings } from './settings.js';
-import { type StoreContainer, startStore } from './store-container.js';
+import { type StoreContainer, startStoreContainer } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
 
 const READY_TIMEOUT_MS = 30_000;
@@ -10,7 +10,7 @@ const DEFAULT_DATABASE = 0;
 
 /** Starts Redis or Valkey in a container, without persistence. */
 export async function startRedisContainer(context: ContainerContext, component: ContainerComponent): Promise<RedisServer & StoreContainer> {
-  const store = await startStore(context, component, {
+  const store = await startStoreContainer(context, component, {
     port: REDIS_PORT,
     command: storeSettings(component.image.role),
     readyTimeoutMs: READY_TIMEOUT_MS,

@@ -8,7 +8,7 @@ import { LAB_LABEL } from './labels.js';
 const TIMEOUT_MS = 120_000;
 
 /** Returns the folders of all labs, running or not, that have containers or networks in Docker. */
-export async function labsIn(docker: Docker): Promise<readonly string[]> {
+export async function listLabFoldersInDocker(docker: Docker): Promise<readonly string[]> {
   const filters = { label: [LAB_LABEL] };
   const [containers, networks] = await Promise.all([docker.listContainers({ all: true, filters }), docker.listNetworks({ filters })]);
   const folders = [...containers.map(({ Labels }) => Labels), ...networks.map(({ Labels }) => Labels)].map((labels) => labels?.[LAB_LABEL]);
@@ -40,7 +40,7 @@ async function removeOnce(docker: Docker, folder: string): Promise<FoundCounts> 
  * Removes the containers, their volumes and the networks of a lab.
  * @throws if any of them still exists after 2 minutes
  */
-export async function removeLabelled(docker: Docker, folder: string): Promise<void> {
+export async function removeDockerResourcesOfLab(docker: Docker, folder: string): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
   // Repeat until nothing is found, because a container may still have been under creation when the lab's process died.
   for (;;) {
@@ -52,7 +52,7 @@ export async function removeLabelled(docker: Docker, folder: string): Promise<vo
 }
 
 /**
- * Like {@link removeLabelled}, for a lab whose process has died, but does not wait for networks. Docker may keep the endpoint of a
+ * Like {@link removeDockerResourcesOfLab}, for a lab whose process has died, but does not wait for networks. Docker may keep the endpoint of a
  * container that exited while it was being connected. Such a network cannot be removed until Docker restarts, and harms no other lab.
  */
 export async function removeLeftovers(docker: Docker, folder: string): Promise<void> {

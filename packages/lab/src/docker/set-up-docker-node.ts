@@ -2,14 +2,14 @@ import { LOOPBACK } from 'fake-aisbf/net';
 import type { LabPlan } from '../engine.js';
 import { buildSetup } from '../files/build-setup.js';
 import { globalTokensOf } from '../files/secrets.js';
-import { startEgress } from '../net/egress.js';
+import { startOutboundProxy } from '../net/egress.js';
 import type { Endpoint } from '../net/endpoint.js';
-import { startWire } from '../net/wire.js';
+import { startTcpFaultProxy } from '../net/wire.js';
 import type { SpecNode } from '../spec/spec.js';
 import type { Upstreams } from '../upstreams/start-upstreams.js';
-import { hostsOf } from '../upstreams/upstream-hosts.js';
+import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
 import type { ContainerContext } from './container-context.js';
-import { createDockerNode, type DockerNode, homeOf, NODE_PORT } from './docker-node.js';
+import { createDockerNode, type DockerNode, dockerNodeHomeDir, NODE_PORT } from './docker-node.js';
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
 
@@ -36,19 +36,28 @@ export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, share
   const { context, plan } = shared;
   const hostAddress = network.gateway;
   const startStoreWire = async (name: string, store: StoreContainer) => {
-    const wire = await startWire({ name: `${spec.id}->${name}`, to: store.endpointIn(network), from: hostAddress, listen: hostAddress });
+    const wire = await startTcpFaultProxy({
+      name: `${spec.id}->${name}`,
+      to: store.endpointIn(network),
+      from: hostAddress,
+      listen: hostAddress,
+    });
     store.onMoved(() => wire.retarget(store.endpointIn(network)));
     return wire;
   };
   const [client, balancer, mysql, redis, egress] = await Promise.all([
-    startWire({ name: `client->${spec.id}`, to: CLOSED_ENDPOINT }),
-    startWire({ name: `balancer->${spec.id}`, to: CLOSED_ENDPOINT, listen: context.front.gateway }),
+    startTcpFaultProxy({ name: `client->${spec.id}`, to: CLOSED_ENDPOINT }),
+    startTcpFaultProxy({ name: `balancer->${spec.id}`, to: CLOSED_ENDPOINT, listen: context.front.gateway }),
     startStoreWire('mysql', shared.mysql),
     startStoreWire('redis', shared.redis),
-    startEgress({ node: spec.id, hosts: hostsOf(spec, { spec: plan.spec, upstreams: shared.upstreams }), listen: hostAddress }),
+    startOutboundProxy({
+      node: spec.id,
+      hosts: fakeProvidersByHostName(spec, { spec: plan.spec, upstreams: shared.upstreams }),
+      listen: hostAddress,
+    }),
   ]);
   const { dir: labFolder } = context.warden;
-  const home = homeOf(labFolder, spec);
+  const home = dockerNodeHomeDir(labFolder, spec);
   const setup = buildSetup(plan.spec, spec, {
     folder: `${home}/.aisbf`,
     port: NODE_PORT,

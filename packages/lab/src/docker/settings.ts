@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
-import { dockerPath } from '../process/package-files.js';
-import type { Role } from './images.js';
+import { pathInDockerFolder } from '../process/package-files.js';
+import type { ImageRole } from './images.js';
 
 /** Reads a file from the package's `docker` folder. */
-export function dockerFile(name: string): string {
-  return readFileSync(dockerPath(name), 'utf8');
+export function readDockerFolderFile(name: string): string {
+  return readFileSync(pathInDockerFolder(name), 'utf8');
 }
 
 /** The server program of each database or cache image, and the file that holds its arguments. */
-const SERVERS: Partial<Record<Role, { readonly program: string; readonly argsFile: string }>> = {
+const SERVERS: Partial<Record<ImageRole, { readonly program: string; readonly argsFile: string }>> = {
   mysql: { program: 'mysqld', argsFile: 'mysql.args' },
   mariadb: { program: 'mariadbd', argsFile: 'mysql.args' },
   redis: { program: 'redis-server', argsFile: 'redis.args' },
@@ -16,10 +16,10 @@ const SERVERS: Partial<Record<Role, { readonly program: string; readonly argsFil
 };
 
 /** Returns the command line of a database or cache container. The arguments come from a file with one setting per line and `#` comments. */
-export function storeSettings(role: Role): readonly string[] {
+export function storeSettings(role: ImageRole): readonly string[] {
   const server = SERVERS[role];
   if (server === undefined) throw new Error(`Failed to find the settings of ${role}: it is no store. Please report this.`);
-  const lines = dockerFile(server.argsFile)
+  const lines = readDockerFolderFile(server.argsFile)
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'));

@@ -1,6 +1,6 @@
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
-import { startWire } from '../net/wire.js';
+import { startTcpFaultProxy } from '../net/wire.js';
 import { type ContainerPlan, type LabContainer, startContainer } from './container.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
 import type { LabNetwork } from './networks.js';
@@ -31,7 +31,11 @@ export interface StorePlan extends Pick<ContainerPlan, 'command' | 'env' | 'tmpf
 }
 
 /** Starts a store that clients can reach on loopback, and nodes through their own networks. */
-export async function startStore(context: ContainerContext, component: ContainerComponent, plan: StorePlan): Promise<StoreContainer> {
+export async function startStoreContainer(
+  context: ContainerContext,
+  component: ContainerComponent,
+  plan: StorePlan,
+): Promise<StoreContainer> {
   const { port, ready, ...rest } = plan;
   const { dir: labFolder } = context.warden;
   const { front: sharedNetwork } = context;
@@ -46,7 +50,7 @@ export async function startStore(context: ContainerContext, component: Container
   // The proxy connects to the container's address in the shared network. The published port may lead through a node's network, and the
   // store would then mistake clients for that node.
   const currentEndpoint = (): Endpoint => ({ host: container.addressIn(sharedNetwork), port });
-  const proxy = await startWire({ name: `client->${component.name}`, to: currentEndpoint() });
+  const proxy = await startTcpFaultProxy({ name: `client->${component.name}`, to: currentEndpoint() });
   const listeners = new Set<() => void>();
   async function retargetProxies(): Promise<void> {
     await container.refresh();

@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { bufferRequest, type Hop } from '../net/hop.js';
+import { type BalancerMiddleware, bufferRequest } from '../net/hop.js';
 import { send } from '../send.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedWarning, suspect } from './expect.js';
@@ -11,7 +11,7 @@ const HEADER = 'access-control-allow-origin';
  * A middleware for the lab's balancer that adds the header to responses to cross-origin requests. Like nginx's `add_header`, it
  * keeps the node's header too. It returns true if it has taken over the request.
  */
-const addCorsHeader: Hop = (request, response, forwardToNode) => {
+const addCorsHeader: BalancerMiddleware = (request, response, forwardToNode) => {
   if (request.headers.origin === undefined) return false;
   bufferRequest(request)
     .then(forwardToNode)

@@ -1,4 +1,4 @@
-import { cachingHop } from '../net/caching-hop.js';
+import { urlCachingMiddleware } from '../net/caching-hop.js';
 import { send } from '../send.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
@@ -20,7 +20,10 @@ export const balancerKeepsResponses = defineBuiltInFault({
   targetKind: 'none',
   randomParameters: { afterUses: { min: 1, max: 4 }, forSeconds: { min: 2, max: 60 } },
   async injectAfterNodesStart({ lab, parameter }) {
-    const cachingMiddleware = cachingHop({ afterUses: Math.round(parameter('afterUses')), forMs: 1000 * parameter('forSeconds') });
+    const cachingMiddleware = urlCachingMiddleware({
+      afterUses: Math.round(parameter('afterUses')),
+      forMs: 1000 * parameter('forSeconds'),
+    });
     setBalancerMiddleware(lab, cachingMiddleware);
   },
   async revert({ lab }) {

@@ -1,5 +1,5 @@
 import { MAX_BODY_BYTES } from '../files/cluster-document.js';
-import type { Hop } from '../net/hop.js';
+import type { BalancerMiddleware } from '../net/hop.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
@@ -13,7 +13,7 @@ const MARGIN_BYTES = 1000;
  * true if it has responded, and false to let the request through.
  */
 const limitBodySize =
-  (maxBytes: number): Hop =>
+  (maxBytes: number): BalancerMiddleware =>
   (request, response) => {
     if (Number(request.headers['content-length'] ?? 0) <= maxBytes) return false;
     request.resume();

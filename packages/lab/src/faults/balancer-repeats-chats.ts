@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { repeatingHop } from '../net/repeating-hop.js';
+import { duplicatingMiddleware } from '../net/repeating-hop.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { defineBuiltInFault } from './built-in-fault.js';
@@ -58,7 +58,7 @@ export const balancerRepeatsChats = defineBuiltInFault({
     const afterMs = parameter('afterMs');
     for (const providerId of userProviderIds(lab.spec))
       await setProviderBehaviour(lab, providerId, { kind: 'slow', ms: Math.round(afterMs) + MARGIN_MS });
-    const retryingMiddleware = repeatingHop(afterMs);
+    const retryingMiddleware = duplicatingMiddleware(afterMs);
     setBalancerMiddleware(lab, retryingMiddleware);
   },
   async revert({ lab }) {

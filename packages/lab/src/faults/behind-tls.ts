@@ -4,7 +4,7 @@ import { LOOPBACK } from 'fake-aisbf/net';
 import type { ClusterDocument } from '../files/cluster-document.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
-import { type Authority, makeAuthority } from '../net/certificate.js';
+import { type CertificateAuthority, createCertificateAuthority } from '../net/certificate.js';
 import { startTlsFront, type TlsFront } from '../net/tls-front.js';
 import { labTempDir } from './lab-access.js';
 
@@ -25,7 +25,7 @@ export interface NodeTlsProxy {
   readonly server: TlsFront;
 }
 
-async function startNodeTlsProxy(node: LabNode, authority: Authority, ca: string, daysLeft: number): Promise<NodeTlsProxy> {
+async function startNodeTlsProxy(node: LabNode, authority: CertificateAuthority, ca: string, daysLeft: number): Promise<NodeTlsProxy> {
   const { id, name } = node.spec;
   const { hostname, port } = new URL(node.url);
   const server = await startTlsFront({ host: hostname, port: Number(port) }, authority.issue(name, daysLeft));
@@ -55,7 +55,7 @@ function withTlsUrls(clusterFile: ClusterDocument, tlsProxies: readonly NodeTlsP
  * which may be negative.
  */
 export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly NodeTlsProxy[]> {
-  const authority = makeAuthority();
+  const authority = createCertificateAuthority();
   const ca = join(labTempDir(lab), `authority-${target}.pem`);
   await writeFile(ca, authority.cert);
   const tlsProxies = await Promise.all(

@@ -5,7 +5,7 @@ import type { EngineName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec } from '../spec/spec.js';
 import { defineFault, type Fault, type Site, type TargetKind } from './define-fault.js';
-import type { Ranges } from './ranges.js';
+import type { FaultParameterRanges } from './ranges.js';
 
 // A fault is a defect that the lab can inject into a cluster, prove to be active, and revert. The lab's own faults are defined with
 // `defineBuiltInFault`. It only translates descriptive keys, one to one, into the short keys of the public `defineFault`.
@@ -75,7 +75,7 @@ export interface BuiltInFault<State> {
 /** Converts the context that the public hooks receive. */
 const toContext = (site: Site): FaultContext => ({ lab: site.lab, target: site.place, parameter: (name) => site.drawn(name) });
 
-function toRanges(parameters: ParameterRanges): Ranges {
+function toRanges(parameters: ParameterRanges): FaultParameterRanges {
   return Object.fromEntries(Object.entries(parameters).map(([name, { min, max }]) => [name, [min, max]]));
 }
 

@@ -3,7 +3,7 @@ import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab, Proof, TargetedFault } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
-import { type Drawn, drawFromRanges, drawnValue, type Ranges } from './ranges.js';
+import { type DrawnParameters, drawFromRanges, drawnValue, type FaultParameterRanges } from './ranges.js';
 
 /** The kind of component that a fault is injected into. */
 export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
@@ -40,7 +40,7 @@ export interface FaultRecord<S> {
   /** True if diagnosing the fault takes minutes but little CPU, because most requests wait for a timeout. */
   readonly waits?: true;
   /** Parameters (sizes, limits, periods, shares) that vary between injections. The diagnosis must find the fault for any value. */
-  readonly ranges?: Ranges;
+  readonly ranges?: FaultParameterRanges;
   /** Returns whether a lab has what the fault needs besides its target. By default every lab does. */
   isPossible?(spec: LabSpec): boolean;
   /** Returns the possible targets. The default is every component of the kind `at`. */
@@ -83,7 +83,7 @@ export interface Fault {
   /** Returns the target to use if none is given, or undefined if the fault has none. */
   defaultTarget(spec: LabSpec): string | undefined;
   expect(spec: LabSpec, target: string): Expected;
-  readonly ranges: Ranges;
+  readonly ranges: FaultParameterRanges;
   /**
    * Binds the fault to a lab and a target, without injecting it yet. `target` is one of `targets`, or empty.
    * @param random chooses the values of `ranges`. By default each is the geometric mean of its range.
@@ -151,7 +151,7 @@ export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
 }
 
 /** Binds a fault to one lab and target. The result runs the hooks of `record` in order, and keeps the state between them. */
-function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: Drawn): TargetedFault {
+function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: DrawnParameters): TargetedFault {
   const { lab, place: target } = context;
   // The fault's edits of node configurations and of the cluster file are stored under this key, so that `revert` can drop them.
   const editKey = `${record.id}:${target}`;

@@ -1,5 +1,5 @@
 import type { Lab } from '../lab.js';
-import { type Edge, type EdgeBehaviour, startEdge } from '../net/edge.js';
+import { type FaultyHttpProxy, type FaultyProxyBehaviour, startFaultyHttpProxy } from '../net/edge.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { onLabStop } from './lab-access.js';
 
@@ -12,8 +12,8 @@ function endpointOf(url: string): Endpoint {
 }
 
 /** Starts a proxy that is closed when the lab stops. Otherwise a fault that is never reverted would keep this process alive. */
-async function startProxy(lab: Lab, upstream: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
-  const proxy = await startEdge(upstream, behaviour);
+async function startProxy(lab: Lab, upstream: Endpoint, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
+  const proxy = await startFaultyHttpProxy(upstream, behaviour);
   onLabStop(lab, () => void proxy.close());
   return proxy;
 }
@@ -24,13 +24,13 @@ const EDIT_KEY = 'edge-before-balancer';
 /**
  * Starts a proxy in front of the balancer and writes its URL into the cluster file as the balancer's (`entry.url`), so that clients use it.
  */
-export async function addBalancerProxy(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
+export async function addBalancerProxy(lab: Lab, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const proxy = await startProxy(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
   lab.internals.cluster.put(EDIT_KEY, (clusterFile) => ({ ...clusterFile, entry: { ...clusterFile.entry, url: proxy.url } }));
   return proxy;
 }
 
-export async function removeBalancerProxy(lab: Lab, proxy: Edge | undefined): Promise<void> {
+export async function removeBalancerProxy(lab: Lab, proxy: FaultyHttpProxy | undefined): Promise<void> {
   lab.internals.cluster.drop(EDIT_KEY);
   await proxy?.close();
 }
@@ -38,7 +38,7 @@ export async function removeBalancerProxy(lab: Lab, proxy: Edge | undefined): Pr
 /**
  * Starts a proxy in front of a node's own port, and redirects the node's incoming TCP links (`wires`) from clients and the balancer to it.
  */
-export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: EdgeBehaviour): Promise<Edge> {
+export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const { own: nodeEndpoint, wires } = lab.node(nodeId);
   const proxy = await startProxy(lab, nodeEndpoint, behaviour);
   wires.client.retarget(proxy.endpoint);
@@ -46,7 +46,7 @@ export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: EdgeBeha
   return proxy;
 }
 
-export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: Edge | undefined): Promise<void> {
+export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: FaultyHttpProxy | undefined): Promise<void> {
   const { own: nodeEndpoint, wires } = lab.node(nodeId);
   wires.client.retarget(nodeEndpoint);
   wires.balancer.retarget(nodeEndpoint);
@@ -55,14 +55,14 @@ export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: Edge | un
 
 /** The proxies in front of the balancer and of every node. */
 export interface ClusterProxies {
-  readonly nodes: ReadonlyMap<string, Edge>;
-  readonly balancer: Edge;
+  readonly nodes: ReadonlyMap<string, FaultyHttpProxy>;
+  readonly balancer: FaultyHttpProxy;
 }
 
 const nodeIds = (lab: Lab): readonly string[] => lab.nodes.map((labNode) => labNode.spec.id);
 
 /** Starts a proxy in front of the balancer and of every node. */
-export async function addProxiesEverywhere(lab: Lab, behaviour: EdgeBehaviour): Promise<ClusterProxies> {
+export async function addProxiesEverywhere(lab: Lab, behaviour: FaultyProxyBehaviour): Promise<ClusterProxies> {
   const balancer = await addBalancerProxy(lab, behaviour);
   const nodeEntries = await Promise.all(nodeIds(lab).map(async (id) => [id, await addNodeProxy(lab, id, behaviour)] as const));
   return { balancer, nodes: new Map(nodeEntries) };

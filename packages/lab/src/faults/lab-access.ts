@@ -2,7 +2,7 @@ import type { Behaviour } from 'fake-aisbf/upstreams';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
-import type { Hop } from '../net/hop.js';
+import type { BalancerMiddleware } from '../net/hop.js';
 
 // Descriptive names for the parts of a running lab that faults use most. The lab's own member names are short, and are public API.
 
@@ -27,7 +27,7 @@ export function onLabStop(lab: Lab, cleanUp: () => void): void {
 }
 
 /** Installs a middleware that sees every request before the balancer forwards it. */
-export const setBalancerMiddleware = (lab: Lab, middleware: Hop): void => lab.balancer.interpose(middleware);
+export const setBalancerMiddleware = (lab: Lab, middleware: BalancerMiddleware): void => lab.balancer.interpose(middleware);
 
 export const removeBalancerMiddleware = (lab: Lab): void => lab.balancer.interpose(undefined);
 

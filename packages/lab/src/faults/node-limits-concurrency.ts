@@ -1,4 +1,4 @@
-import { startBusyFront } from '../net/busy-front.js';
+import { startConcurrencyLimitProxy } from '../net/busy-front.js';
 import type { ListeningServer } from '../net/http-server.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
@@ -24,7 +24,7 @@ export const nodeLimitsConcurrency = defineBuiltInFault<ListeningServer>({
   async injectAndReturnState({ lab, target, parameter }) {
     const node = lab.node(target);
     const maxConcurrentRequests = Math.min(MAX_LIMIT, Math.floor(parameter('limit')));
-    const limitingProxy = await startBusyFront(directEndpoint(node), maxConcurrentRequests);
+    const limitingProxy = await startConcurrencyLimitProxy(directEndpoint(node), maxConcurrentRequests);
     onLabStop(lab, () => void limitingProxy.close());
     for (const link of [node.wires.client, node.wires.balancer]) link.retarget({ host: '127.0.0.1', port: limitingProxy.port });
     return limitingProxy;

@@ -1,7 +1,7 @@
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { responsesWritten, watchRedis } from './observe/redis-monitor.js';
+import { responseKeysWrittenByHost, watchRedis } from './observe/redis-monitor.js';
 import { onlyTargetNode } from './select-nodes.js';
 
 /**
@@ -27,7 +27,7 @@ export const nodeMemoryCache = defineBuiltInFault({
       hasSucceeded = response.status === 200;
       responseSummary = summarizeReply(response);
     });
-    const keys = responsesWritten(commands, node.spec.host);
+    const keys = responseKeysWrittenByHost(commands, node.spec.host);
     return {
       isActive: hasSucceeded && keys.length === 0,
       observed: `${target} returns ${responseSummary} and stores ${keys.length} responses in Redis`,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { quoted } from '../files/seed-sql.js';
+import { sqlStringLiteral } from '../files/seed-sql.js';
 import type { SecondMysql } from '../lab-parts.js';
 import type { Mariadb } from '../stores/mariadb.js';
 import { defineBuiltInFault } from './built-in-fault.js';
@@ -15,10 +15,10 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
   const account = 'replica';
   const password = randomBytes(16).toString('hex');
   await primary.script(
-    `CREATE OR REPLACE USER ${account}@'%' IDENTIFIED BY ${quoted(password)}; GRANT REPLICATION SLAVE ON *.* TO ${account}@'%'`,
+    `CREATE OR REPLACE USER ${account}@'%' IDENTIFIED BY ${sqlStringLiteral(password)}; GRANT REPLICATION SLAVE ON *.* TO ${account}@'%'`,
   );
   const { host, port } = primary.endpoint;
-  const source = `MASTER_HOST=${quoted(host)}, MASTER_PORT=${port}, MASTER_USER=${quoted(account)}, MASTER_PASSWORD=${quoted(password)}`;
+  const source = `MASTER_HOST=${sqlStringLiteral(host)}, MASTER_PORT=${port}, MASTER_USER=${sqlStringLiteral(account)}, MASTER_PASSWORD=${sqlStringLiteral(password)}`;
   await replica.script(`SET GLOBAL server_id = 2; CHANGE MASTER TO ${source}, MASTER_USE_GTID = slave_pos; START SLAVE`);
   const [binlog] = await primary.root('SELECT @@gtid_binlog_pos AS position');
   // MASTER_GTID_WAIT returns 0 once the replica has reached the primary's position.

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { quoted, schemaSeed } from '../files/seed-sql.js';
+import { schemaSeed, sqlStringLiteral } from '../files/seed-sql.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
 import { mysqlAccountsUsedBy } from './observe/database.js';
@@ -40,7 +40,7 @@ export const nodeOnOtherDatabase = defineBuiltInFault<OtherSchema>({
   async revert({ lab, target }, otherSchema) {
     if (otherSchema === undefined) return;
     await lab.node(target).stop();
-    await lab.mysql.script(`DROP DATABASE ${otherSchema.schema}; DROP USER ${quoted(otherSchema.account)}@'%'`);
+    await lab.mysql.script(`DROP DATABASE ${otherSchema.schema}; DROP USER ${sqlStringLiteral(otherSchema.account)}@'%'`);
   },
   async proveActive({ lab, target }, otherSchema) {
     const accounts = await mysqlAccountsUsedBy(lab, lab.node(target));

@@ -1,4 +1,4 @@
-import { quoted } from '../files/seed-sql.js';
+import { sqlStringLiteral } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
@@ -7,7 +7,7 @@ import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-ses
 /** Sets the connection limit of the nodes' account. 0 removes the limit. */
 async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<void> {
   const { account } = spec.environments.production;
-  await mysql.script(`ALTER USER ${quoted(account)}@'%' WITH MAX_USER_CONNECTIONS ${connections}`);
+  await mysql.script(`ALTER USER ${sqlStringLiteral(account)}@'%' WITH MAX_USER_CONNECTIONS ${connections}`);
 }
 
 /**

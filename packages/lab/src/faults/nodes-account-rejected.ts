@@ -1,4 +1,4 @@
-import { quoted } from '../files/seed-sql.js';
+import { sqlStringLiteral } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect } from './expect.js';
@@ -7,7 +7,7 @@ import { tryNodeLogin } from './mysql-sessions.js';
 /** Changes the password of the nodes' account and kills its sessions, because open connections would keep working. */
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
   const { account } = spec.environments.production;
-  await mysql.script(`ALTER USER ${quoted(account)}@'%' IDENTIFIED BY ${quoted(password)}`);
+  await mysql.script(`ALTER USER ${sqlStringLiteral(account)}@'%' IDENTIFIED BY ${sqlStringLiteral(password)}`);
   const sessions = await mysql.root('SELECT id FROM information_schema.processlist WHERE user = ?', [account]);
   // KILL fails if the session has already ended.
   for (const { id } of sessions) await mysql.script(`KILL ${id}`).catch(() => undefined);

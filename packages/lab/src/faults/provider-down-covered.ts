@@ -1,6 +1,6 @@
 import { expectedFinding } from './expect.js';
 import { defineRefusingProviderFault } from './refusing-provider.js';
-import { withoutSelectionsOn } from './setup-edits.js';
+import { withoutSelectionModelsOn } from './setup-edits.js';
 
 /**
  * Fault: a provider refuses connections, but every rotation (a weighted group of providers) that contains it has another member. The proof
@@ -10,7 +10,7 @@ export const providerDownCovered = defineRefusingProviderFault({
   id: 'provider-down-covered',
   title: 'a provider refuses connections, and every rotation over it has another member',
   // An autoselect lets a selector model choose the model for each request. A selector has no fallback, so it must use another provider.
-  editNodeConfig: (config, { target }) => withoutSelectionsOn(config, target),
+  editNodeConfig: (config, { target }) => withoutSelectionModelsOn(config, target),
   expectedNodesWithFallback: (nodeCount) => nodeCount,
   // A finding is expected despite the fallbacks, because the lab also has a route that calls the provider directly.
   expectedDiagnosis: (provider) => expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [provider] }),

@@ -4,22 +4,22 @@
 export type Range = readonly [min: number, max: number];
 
 /** The ranges of a fault, by parameter name. */
-export type Ranges = Readonly<Record<string, Range>>;
+export type FaultParameterRanges = Readonly<Record<string, Range>>;
 
 /** The value that was drawn from each range, by parameter name. */
-export type Drawn = Readonly<Record<string, number>>;
+export type DrawnParameters = Readonly<Record<string, number>>;
 
 /**
  * Draws a value from each range, uniformly on a logarithmic scale, so half of the values lie below the geometric mean.
  * @param random returns numbers in [0, 1). Without it, each value is the geometric mean of its range.
  */
-export function drawFromRanges(ranges: Ranges, random: () => number = () => 0.5): Drawn {
+export function drawFromRanges(ranges: FaultParameterRanges, random: () => number = () => 0.5): DrawnParameters {
   const drawValue = ([min, max]: Range): number => min * (max / min) ** random();
   return Object.fromEntries(Object.entries(ranges).map(([name, range]) => [name, drawValue(range)]));
 }
 
 /** Returns the value that was drawn from the range with that name. */
-export function drawnValue(drawn: Drawn, name: string): number {
+export function drawnValue(drawn: DrawnParameters, name: string): number {
   const value = drawn[name];
   if (value === undefined) throw new Error(`Failed to inject a fault: it has no range '${name}'. Please add it to its ranges.`);
   return value;

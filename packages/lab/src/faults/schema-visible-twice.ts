@@ -1,4 +1,4 @@
-import { quoted } from '../files/seed-sql.js';
+import { sqlStringLiteral } from '../files/seed-sql.js';
 import type { Lab } from '../lab.js';
 import { defineBuiltInFault } from './built-in-fault.js';
 import { expectedFinding, suspect, symptoms } from './expect.js';
@@ -9,7 +9,7 @@ import { stopAndDeleteSqlite } from './sqlite-fallback.js';
 /** Returns the operands of a GRANT that lets production's account see staging's schema. */
 function stagingGrant({ spec }: Lab): { readonly tables: string; readonly account: string } {
   const { production, staging } = spec.environments;
-  return { tables: `${staging.schema}.*`, account: `${quoted(production.account)}@'%'` };
+  return { tables: `${staging.schema}.*`, account: `${sqlStringLiteral(production.account)}@'%'` };
 }
 
 /**

@@ -28,7 +28,7 @@ function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: 
 }
 
 /** Ensures that no autoselect uses the provider for its selection model. */
-export function withoutSelectionsOn(setup: NodeSetup, provider: string): NodeSetup {
+export function withoutSelectionModelsOn(setup: NodeSetup, provider: string): NodeSetup {
   return { ...setup, autoselects: mapRecordValues(setup.autoselects, (autoselect) => withOtherSelector(autoselect, provider, setup)) };
 }
 
@@ -45,7 +45,7 @@ export function withSoleRotationMember(setup: NodeSetup, provider: string): Node
 
 /** Prepares a provider fault: no rotation has a fallback for the provider, and no autoselect needs it for its selection. */
 export function withoutFallbackFor(setup: NodeSetup, provider: string): NodeSetup {
-  return withoutSelectionsOn(withSoleRotationMember(setup, provider), provider);
+  return withoutSelectionModelsOn(withSoleRotationMember(setup, provider), provider);
 }
 
 /** Removes the provider from providers, rotations and selection models. */
@@ -54,7 +54,7 @@ export function withoutProvider(setup: NodeSetup, provider: string): NodeSetup {
     ...rotation,
     providers: rotation.providers.filter((member) => member.provider_id !== provider),
   });
-  const withSelectorsMoved = withoutSelectionsOn(setup, provider);
+  const withSelectorsMoved = withoutSelectionModelsOn(setup, provider);
   return {
     ...withSelectorsMoved,
     providers: withoutKey(withSelectorsMoved.providers, provider),

@@ -17,7 +17,7 @@ async function proveWithRetries(fault: TargetedFault, shouldBeInForce: boolean):
  * Throws unless the fault's proof shows that it is active.
  * @param others faults that were injected earlier and may hide this one
  */
-export async function proveInForce(fault: TargetedFault, others: readonly TargetedFault[] = []): Promise<void> {
+export async function assertFaultIsActive(fault: TargetedFault, others: readonly TargetedFault[] = []): Promise<void> {
   const { inForce, seen: observed } = await proveWithRetries(fault, true);
   if (inForce) return;
   const advice = others.length === 0 ? 'Please report this' : `Please revert what may hide it: ${others.map(({ id }) => id).join(', ')}`;
@@ -46,7 +46,7 @@ export async function withFaults<T>(faults: readonly TargetedFault[], work: () =
       toRevert.unshift(fault);
       await fault.inject();
     }
-    for (const fault of faults) await proveInForce(fault);
+    for (const fault of faults) await assertFaultIsActive(fault);
     result = await work();
   } finally {
     // Revert even if the lab is about to stop, because a fault's proxies and timers live in this process.

@@ -8,7 +8,7 @@ import type { Endpoint } from '../net/endpoint.js';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { DASHBOARD_ACCOUNT } from './build-setup.js';
-import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
+import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUNT } from './secrets.js';
 
 /** A lab's cluster file as data. Only faults that change credentials or add a feature (TLS, a rate limit) edit it. */
 export interface ClusterDocument {
@@ -228,8 +228,8 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
     AISBF_DASHBOARD_PASSWORD: secrets.dashboard,
     // A user's dashboard password is their token (see seed-sql.ts).
     ...Object.fromEntries(spec.identities.filter(isTestUser).map((user) => [passwordVariable(user), tokenOf(secrets, user.id)])),
-    AISBF_MYSQL_URL: mysql(READER, secrets.reader),
-    AISBF_MYSQL_WRITE_URL: mysql(WRITER, secrets.writer),
+    AISBF_MYSQL_URL: mysql(READ_ONLY_MYSQL_ACCOUNT, secrets.reader),
+    AISBF_MYSQL_WRITE_URL: mysql(WRITING_MYSQL_ACCOUNT, secrets.writer),
     AISBF_MYSQL_NODES_URL: mysql(production.account, secrets.nodes.production),
     AISBF_REDIS_URL: `redis://${addresses.redis.host}:${addresses.redis.port}/0`,
   };

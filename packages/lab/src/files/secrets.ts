@@ -20,8 +20,8 @@ export interface LabSecrets {
 }
 
 /** The names of the read-only and the writing MySQL account in the cluster file. */
-export const READER = 'lab_reader';
-export const WRITER = 'lab_writer';
+export const READ_ONLY_MYSQL_ACCOUNT = 'lab_reader';
+export const WRITING_MYSQL_ACCOUNT = 'lab_writer';
 
 function randomSecret(): string {
   return randomBytes(24).toString('hex');

@@ -1,10 +1,10 @@
 /** Generates the SQL that fills a new lab's MySQL server. `spec` describes the lab's cluster, and `tables` is the SQL for AISBF's tables. */
 import type { EnvironmentName, LabSpec, SpecIdentity } from '../spec/spec.js';
 import { providerJson } from './build-setup.js';
-import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
+import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUNT } from './secrets.js';
 
 /** Returns the text as a SQL string literal. */
-export function quoted(text: string): string {
+export function sqlStringLiteral(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 }
 
@@ -27,8 +27,8 @@ function joinStatements(...parts: readonly string[]): string {
 export function schemaSeed(tables: string, schema: string, account: string, password: string): string {
   return joinStatements(
     `CREATE DATABASE ${schema}`,
-    `CREATE USER ${quoted(account)}@'%' IDENTIFIED BY ${quoted(password)}`,
-    `GRANT ALL ON ${schema}.* TO ${quoted(account)}@'%'`,
+    `CREATE USER ${sqlStringLiteral(account)}@'%' IDENTIFIED BY ${sqlStringLiteral(password)}`,
+    `GRANT ALL ON ${schema}.* TO ${sqlStringLiteral(account)}@'%'`,
     `USE ${schema}`,
     tables,
   );
@@ -43,27 +43,29 @@ const usernameOf = (user: SpecIdentity): string => user.username ?? user.id;
  * @param userExists whether an earlier identity has already inserted this user, with another token
  */
 function userSeed(user: SpecIdentity, id: number, token: string, userExists: boolean): string {
-  const name = quoted(usernameOf(user));
+  const name = sqlStringLiteral(usernameOf(user));
   const insertUser = `INSERT INTO users (id, username, password_hash, role, created_by, email_verified, display_name, tier_id)
-      VALUES (${id}, ${name}, SHA2(${quoted(token)}, 256), ${quoted(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
+      VALUES (${id}, ${name}, SHA2(${sqlStringLiteral(token)}, 256), ${sqlStringLiteral(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
   const rows = [
     ...(userExists ? [] : [insertUser]),
     `INSERT INTO user_api_tokens (user_id, token, description, scope)
-      VALUES (${id}, ${quoted(token)}, 'seed', ${quoted(user.scope ?? 'both')})`,
+      VALUES (${id}, ${sqlStringLiteral(token)}, 'seed', ${sqlStringLiteral(user.scope ?? 'both')})`,
   ];
   const { own: privateProvider } = user;
   if (privateProvider === undefined) return joinStatements(...rows);
-  const config = quoted(JSON.stringify(providerJson(privateProvider)));
+  const config = sqlStringLiteral(JSON.stringify(providerJson(privateProvider)));
   return joinStatements(
     ...rows,
-    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${quoted(privateProvider.id)}, ${config})`,
+    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${sqlStringLiteral(privateProvider.id)}, ${config})`,
   );
 }
 
 /** Returns the rows of the table `providers`. Only nodes that behave as AISBF is documented (the contract `playbook`) need them. */
 function providersSeed(spec: LabSpec): readonly string[] {
   if (spec.contract !== 'playbook') return [];
-  return spec.providers.map(({ id, type }) => `INSERT INTO providers (name, type, enabled) VALUES (${quoted(id)}, ${quoted(type)}, 1)`);
+  return spec.providers.map(
+    ({ id, type }) => `INSERT INTO providers (name, type, enabled) VALUES (${sqlStringLiteral(id)}, ${sqlStringLiteral(type)}, 1)`,
+  );
 }
 
 /** Returns SQL that inserts the production rows into the current schema. */
@@ -95,10 +97,10 @@ export function serverSeed(spec: LabSpec, secrets: LabSecrets, tables: string): 
   return joinStatements(
     productionSeed(spec, secrets, tables),
     environmentSeed(spec, secrets, tables, 'staging'),
-    `CREATE USER ${quoted(READER)}@'%' IDENTIFIED BY ${quoted(secrets.reader)}`,
-    `GRANT SELECT ON ${schema}.* TO ${quoted(READER)}@'%'`,
-    `CREATE USER ${quoted(WRITER)}@'%' IDENTIFIED BY ${quoted(secrets.writer)}`,
-    `GRANT SELECT ON ${schema}.* TO ${quoted(WRITER)}@'%'`,
-    `GRANT INSERT, DELETE, UPDATE (is_active) ON ${schema}.user_api_tokens TO ${quoted(WRITER)}@'%'`,
+    `CREATE USER ${sqlStringLiteral(READ_ONLY_MYSQL_ACCOUNT)}@'%' IDENTIFIED BY ${sqlStringLiteral(secrets.reader)}`,
+    `GRANT SELECT ON ${schema}.* TO ${sqlStringLiteral(READ_ONLY_MYSQL_ACCOUNT)}@'%'`,
+    `CREATE USER ${sqlStringLiteral(WRITING_MYSQL_ACCOUNT)}@'%' IDENTIFIED BY ${sqlStringLiteral(secrets.writer)}`,
+    `GRANT SELECT ON ${schema}.* TO ${sqlStringLiteral(WRITING_MYSQL_ACCOUNT)}@'%'`,
+    `GRANT INSERT, DELETE, UPDATE (is_active) ON ${schema}.user_api_tokens TO ${sqlStringLiteral(WRITING_MYSQL_ACCOUNT)}@'%'`,
   );
 }

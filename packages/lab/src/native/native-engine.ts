@@ -1,12 +1,12 @@
 import { assembleLab } from '../assemble-lab.js';
 import { balancerUpstreams } from '../balancer-upstreams.js';
-import { createEdits } from '../edits.js';
+import { createEditableValue } from '../edits.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { serverSeed } from '../files/seed-sql.js';
 import { type BalancerUpstream, startBalancer } from '../net/balancer.js';
-import { startWire } from '../net/wire.js';
+import { startTcpFaultProxy } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
-import { startWarden, type Warden } from '../process/warden.js';
+import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
 import { findBinary } from '../stores/find-binary.js';
 import { installAdvice } from '../stores/install-advice.js';
 import { startMariadb } from '../stores/mariadb.js';
@@ -26,7 +26,7 @@ const CONNECTIONS_PER_NODE = 10;
  * Starts MySQL, Redis, the fake providers (`upstreams`), the nodes' proxies and the balancer. The nodes themselves are started later.
  * @param warden the watchdog that kills all processes when the lab ends
  */
-async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
+async function buildLab(plan: LabPlan, warden: LabWatchdog): Promise<RunningLab> {
   const { spec, secrets, nodeKind: kind } = plan;
   const connections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
   // The binary log is on, so that a replica can follow this server.
@@ -47,7 +47,7 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const proxy = await startBalancer({ upstreams: balancedNodes, ...omitUndefined({ header: plan.upstreamHeader }) });
   const balancer = {
     url: proxy.url,
-    upstreams: createEdits<readonly BalancerUpstream[]>(balancedNodes, (edited) => proxy.setUpstreams(edited)),
+    upstreams: createEditableValue<readonly BalancerUpstream[]>(balancedNodes, (edited) => proxy.setUpstreams(edited)),
     dropRequestHeader: proxy.dropRequestHeader,
     bufferResponses: proxy.bufferResponses,
     interpose: proxy.interpose,
@@ -68,7 +68,7 @@ async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
     // Starts an additional database server, and a TCP proxy (`wire`) through which the node reaches it.
     async secondMysql(node, name) {
       const server = await startMariadb(warden, { name });
-      const wire = await startWire({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });
+      const wire = await startTcpFaultProxy({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });
       return { server, wire, close: async () => void (await Promise.all([wire.close(), server.stop()])) };
     },
   });
@@ -84,7 +84,7 @@ export const nativeEngine: Engine = {
     return `${missing.join(', ')} not found. Please ${installAdvice({ apt: 'mariadb-server redis-server', brew: 'mariadb redis' })}`;
   },
   async start(plan) {
-    const warden = await startWarden();
+    const warden = await startLabWatchdog();
     try {
       return await buildLab(plan, warden);
     } catch (error) {

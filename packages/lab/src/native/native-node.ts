@@ -1,13 +1,13 @@
 import path from 'node:path';
 import { holdPort, type PortHold } from 'fake-aisbf/net';
-import { createEdits } from '../edits.js';
+import { createEditableValue } from '../edits.js';
 import type { NodeSetup } from '../files/node-files.js';
 import { writeHome } from '../files/write-home.js';
 import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
 import type { NodeKind } from '../nodes/node-kind.js';
-import type { Child } from '../process/child.js';
-import type { Warden } from '../process/warden.js';
+import type { LabChildProcess } from '../process/child.js';
+import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 
 /** `own` is the address on which the node listens, `wires` are the TCP proxies on its links, and `egress` is its outbound HTTP proxy. */
@@ -22,13 +22,13 @@ export interface NativeNodeOptions extends Pick<LabNode, 'home' | 'own' | 'wires
   readonly setup: NodeSetup;
   readonly sessionSecret: string;
   /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   /** Reserves the node's port, even while the node is down. */
   readonly hold: PortHold;
 }
 
 /** Returns a node's home directory inside the lab's folder. */
-export function homeOf(warden: Warden, node: SpecNode): string {
+export function nativeNodeHomeDir(warden: LabWatchdog, node: SpecNode): string {
   return path.join(warden.dir, 'nodes', node.id);
 }
 
@@ -36,10 +36,10 @@ export function homeOf(warden: Warden, node: SpecNode): string {
 export function createNativeNode(options: NativeNodeOptions): LabNode {
   const { spec, home, own, wires, egress, kind, warden } = options;
   // Faults can edit the configuration. The edits take effect at the next start.
-  const setup = createEdits(options.setup);
-  let child: Child | undefined;
+  const setup = createEditableValue(options.setup);
+  let child: LabChildProcess | undefined;
 
-  async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<Child> {
+  async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<LabChildProcess> {
     await writeHome(homeFolder, nodeSetup, options.sessionSecret);
     const release = nodeSetup.release ?? options.lab.release;
     const { quirks, workers } = nodeSetup;

@@ -2,15 +2,15 @@ import { holdPort } from 'fake-aisbf/net';
 import { buildSetup } from '../files/build-setup.js';
 import { globalTokensOf, type LabSecrets } from '../files/secrets.js';
 import type { LabNode } from '../lab-parts.js';
-import { startEgress } from '../net/egress.js';
+import { startOutboundProxy } from '../net/egress.js';
 import type { Endpoint } from '../net/endpoint.js';
-import { startWire } from '../net/wire.js';
+import { startTcpFaultProxy } from '../net/wire.js';
 import type { NodeKind } from '../nodes/node-kind.js';
-import type { Warden } from '../process/warden.js';
+import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import type { Upstreams } from '../upstreams/start-upstreams.js';
-import { hostsOf } from '../upstreams/upstream-hosts.js';
-import { createNativeNode, homeOf } from './native-node.js';
+import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
+import { createNativeNode, nativeNodeHomeDir } from './native-node.js';
 
 /** The components that all nodes of a native lab (one that runs as local processes) share. */
 export interface NativeShared {
@@ -20,7 +20,7 @@ export interface NativeShared {
   /** Starts the process of a fake or a released node. */
   readonly kind: NodeKind;
   /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
   /** The fake AI providers. */
@@ -34,13 +34,13 @@ export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Pro
   const hold = await holdPort();
   const nodeEndpoint: Endpoint = { host: '127.0.0.1', port: hold.port };
   const [client, balancer, mysql, redis, egress] = await Promise.all([
-    startWire({ name: `client->${node.id}`, to: nodeEndpoint }),
-    startWire({ name: `balancer->${node.id}`, to: nodeEndpoint }),
-    startWire({ name: `${node.id}->mysql`, to: shared.mysql, from: node.host }),
-    startWire({ name: `${node.id}->redis`, to: shared.redis, from: node.host }),
-    startEgress({ node: node.id, hosts: hostsOf(node, shared) }),
+    startTcpFaultProxy({ name: `client->${node.id}`, to: nodeEndpoint }),
+    startTcpFaultProxy({ name: `balancer->${node.id}`, to: nodeEndpoint }),
+    startTcpFaultProxy({ name: `${node.id}->mysql`, to: shared.mysql, from: node.host }),
+    startTcpFaultProxy({ name: `${node.id}->redis`, to: shared.redis, from: node.host }),
+    startOutboundProxy({ node: node.id, hosts: fakeProvidersByHostName(node, shared) }),
   ]);
-  const home = homeOf(warden, node);
+  const home = nativeNodeHomeDir(warden, node);
   const setup = buildSetup(spec, node, {
     folder: `${home}/.aisbf`,
     port: nodeEndpoint.port,

@@ -2,8 +2,8 @@ import type { RequestListener } from 'node:http';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { send } from '../send.js';
 import type { Endpoint } from './endpoint.js';
-import { type Hop, withHop } from './hop.js';
-import { badGateway, makeForward } from './http-proxy.js';
+import { type BalancerMiddleware, withMiddleware } from './hop.js';
+import { badGateway, createHttpForwarder } from './http-proxy.js';
 import { listenOnLoopback } from './http-server.js';
 
 export interface BalancerUpstream {
@@ -29,7 +29,7 @@ export interface Balancer {
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
   /** Installs a middleware that sees every request first, or removes it with `undefined`. */
-  interpose(hop: Hop | undefined): void;
+  interpose(hop: BalancerMiddleware | undefined): void;
   /**
    * Requests this path from every upstream now and then every second, without a token. An upstream that returns neither 2xx nor 3xx
    * gets no traffic. `undefined` turns health checks off. Resolves after the first round.
@@ -64,9 +64,9 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
   /** Increases with each call of `checkHealth`, so that late results from an earlier call are ignored. */
   let currentGeneration = 0;
   const droppedHeaders = new Set<string>();
-  let middleware: Hop | undefined;
+  let middleware: BalancerMiddleware | undefined;
   let listeningPort = 0;
-  const forward = makeForward((response, error) => badGateway(response, `upstream cannot be reached: ${error.message}`));
+  const forward = createHttpForwarder((response, error) => badGateway(response, `upstream cannot be reached: ${error.message}`));
 
   const balance: RequestListener = (request, response) => {
     const healthy = upstreams.filter((candidate) => !ejected.includes(candidate));
@@ -83,9 +83,9 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     const forwarding = { to: upstream.endpoint, held: isBuffering };
     return forward(request, response, forwarding);
   };
-  const getMiddleware = (): Hop | undefined => middleware;
+  const getMiddleware = (): BalancerMiddleware | undefined => middleware;
   const getPort = (): number => listeningPort;
-  const { port, close } = await listenOnLoopback(withHop(balance, getMiddleware, getPort));
+  const { port, close } = await listenOnLoopback(withMiddleware(balance, getMiddleware, getPort));
   listeningPort = port;
 
   async function runHealthChecks(path: string, generation: number): Promise<void> {

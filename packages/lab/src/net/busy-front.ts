@@ -14,7 +14,7 @@ function forward(incoming: IncomingMessage, reply: ServerResponse, to: Endpoint)
 }
 
 /** Starts a proxy that forwards at most `limit` requests at once and rejects the rest with 503, like uvicorn with a concurrency limit. */
-export function startBusyFront(to: Endpoint, limit: number): Promise<ListeningServer> {
+export function startConcurrencyLimitProxy(to: Endpoint, limit: number): Promise<ListeningServer> {
   let inFlight = 0;
   return listenOnLoopback((incoming, reply) => {
     if (inFlight >= limit) {

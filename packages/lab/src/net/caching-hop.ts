@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { bufferRequest, type Hop, type SendOn } from './hop.js';
+import { type BalancerMiddleware, bufferRequest, type SendToBalancer } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
 export interface CachingOptions {
@@ -20,11 +20,11 @@ interface CachedResponse {
  * Creates a faulty middleware for the balancer, which caches GET responses by URL alone. It ignores tokens, so one client can
  * receive another's response. The middleware returns true for the requests that it handles.
  */
-export function cachingHop({ afterUses, forMs }: CachingOptions): Hop {
+export function urlCachingMiddleware({ afterUses, forMs }: CachingOptions): BalancerMiddleware {
   const cache = new Map<string, CachedResponse>();
   const uses = new Map<string, number>();
 
-  async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn): Promise<void> {
+  async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendToBalancer): Promise<void> {
     const url = request.url ?? '/';
     const cached = cache.get(url);
     if (cached !== undefined && Date.now() - cached.atMs < forMs) {

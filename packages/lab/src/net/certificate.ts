@@ -9,17 +9,17 @@ const LIFETIME_DAYS = 90;
 const ALT_NAME_TYPE_IP = 7;
 
 /** A certificate and its private key, in PEM format. */
-export interface Pems {
+export interface CertificateAndKey {
   readonly cert: string;
   readonly key: string;
 }
 
 /** A certificate authority that issues server certificates for the loopback address. */
-export interface Authority {
+export interface CertificateAuthority {
   /** The authority's root certificate, for clients to trust. */
   readonly cert: string;
   /** Issues a certificate that expires in `daysLeft` days. A negative number gives one that has already expired. */
-  issue(name: string, daysLeft: number): Pems;
+  issue(name: string, daysLeft: number): CertificateAndKey;
 }
 
 const commonName = (name: string): forge.pki.CertificateField[] => [{ name: 'commonName', value: name }];
@@ -36,7 +36,7 @@ function createCertificate(subject: string, publicKey: forge.pki.rsa.PublicKey, 
 }
 
 /** Creates a private certificate authority for one lab. */
-export function makeAuthority(): Authority {
+export function createCertificateAuthority(): CertificateAuthority {
   const authorityName = 'aisbf-check lab authority';
   const authorityKeys = pki.rsa.generateKeyPair(2048);
   const serverKeys = pki.rsa.generateKeyPair(2048);

@@ -5,7 +5,7 @@ import type { Endpoint } from './endpoint.js';
 import { listenOnLoopback } from './http-server.js';
 
 /** The ways in which a faulty HTTP proxy can misbehave. */
-export type EdgeBehaviour =
+export type FaultyProxyBehaviour =
   /** Rate-limits requests with one token bucket for all clients. */
   | { readonly kind: 'limit'; readonly burst: number; readonly perSecond: number; readonly status: number }
   /** Imitates a round-robin connection pool. A connection that was idle for over `afterMs` is dead, and its next request gets 502. */
@@ -32,7 +32,7 @@ export type EdgeBehaviour =
   | { readonly kind: 'hold' };
 
 /** A faulty HTTP proxy in front of one server: the balancer or a node. */
-export interface Edge {
+export interface FaultyHttpProxy {
   readonly endpoint: Endpoint;
   /** The base URL, without a trailing slash. */
   readonly url: string;
@@ -59,7 +59,7 @@ function sendErrorPage(response: ServerResponse, status: number): void {
 }
 
 /** Creates a stateful filter that returns the status with which a request is rejected, or undefined to forward it. */
-function createRejectionFilter(behaviour: EdgeBehaviour): (request: IncomingMessage) => number | undefined {
+function createRejectionFilter(behaviour: FaultyProxyBehaviour): (request: IncomingMessage) => number | undefined {
   if (behaviour.kind === 'reject')
     return ({ method }) => (behaviour.method === undefined || behaviour.method === method ? behaviour.status : undefined);
   if (behaviour.kind === 'small') return ({ headers }) => (Number(headers['content-length'] ?? 0) > behaviour.maxBytes ? 413 : undefined);
@@ -106,7 +106,7 @@ async function forwardTruncated(received: IncomingMessage, response: ServerRespo
   response.end();
 }
 
-async function forwardResponse(received: IncomingMessage, response: ServerResponse, behaviour: EdgeBehaviour): Promise<void> {
+async function forwardResponse(received: IncomingMessage, response: ServerResponse, behaviour: FaultyProxyBehaviour): Promise<void> {
   // These 2 headers apply to one connection only, so they are not passed on.
   const { connection: _connection, 'keep-alive': _alive, ...headers } = received.headers;
   const status = received.statusCode ?? 502;
@@ -122,7 +122,7 @@ async function forwardResponse(received: IncomingMessage, response: ServerRespon
 }
 
 /** Counts a request, and returns whether its client has sent too many. */
-function isBanned(behaviour: EdgeBehaviour, { headers }: IncomingMessage): boolean {
+function isBanned(behaviour: FaultyProxyBehaviour, { headers }: IncomingMessage): boolean {
   if (behaviour.kind !== 'ban') return false;
   const client = headers['user-agent'] ?? '';
   const sent = (behaviour.sent.get(client) ?? 0) + 1;
@@ -131,7 +131,7 @@ function isBanned(behaviour: EdgeBehaviour, { headers }: IncomingMessage): boole
 }
 
 /** Creates a function that returns how many milliseconds a request must wait before it is forwarded. */
-function createDelay(behaviour: EdgeBehaviour): (socket: Socket) => number {
+function createDelay(behaviour: FaultyProxyBehaviour): (socket: Socket) => number {
   // A stall takes the first `ms` of every period of `everyMs`. A request waits for the rest of the stall.
   if (behaviour.kind === 'pause') return () => Math.max(0, behaviour.ms - (performance.now() % behaviour.everyMs));
   if (behaviour.kind !== 'delay') return () => 0;
@@ -147,7 +147,7 @@ const withoutHeader = (headers: IncomingHttpHeaders, dropped: string): IncomingH
   Object.fromEntries(Object.entries(headers).filter(([name]) => name !== dropped));
 
 /** Starts a faulty proxy in front of `to`, on a free loopback port. */
-export async function startEdge(to: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
+export async function startFaultyHttpProxy(to: Endpoint, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const rejectionStatusOf = createRejectionFilter(behaviour);
   const delayMsFor = createDelay(behaviour);
   const forward = (request: IncomingMessage, response: ServerResponse): void => {

@@ -3,9 +3,9 @@ import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from './endpoint.js';
-import { badGateway, makeForward } from './http-proxy.js';
+import { badGateway, createHttpForwarder } from './http-proxy.js';
 import { listenOnLoopback } from './http-server.js';
-import { type StartedWire, startWire } from './wire.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from './wire.js';
 
 export interface EgressOptions {
   /** The id of the node that uses this proxy. */
@@ -17,13 +17,13 @@ export interface EgressOptions {
 }
 
 /** One node's outbound HTTP proxy. Each host has its own TCP proxy (a "wire") behind it, so a fault can break a single link. */
-export interface Egress {
+export interface OutboundProxy {
   /** The value for the node's HTTP_PROXY. */
   readonly url: string;
   /** Redirects a known host to another address. */
   setHost(host: string, endpoint: Endpoint): void;
   /** Returns the TCP proxy on the link to that host. */
-  wire(host: string): StartedWire;
+  wire(host: string): StartedTcpFaultProxy;
   close(): Promise<void>;
 }
 
@@ -34,11 +34,12 @@ const TUNNEL_FAILED_RESPONSE = 'HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\
  * If a host refuses or resets the connection, the node's connection is reset too, as it would be without a proxy.
  * A failed CONNECT gets 502 instead, because clients reconnect forever when a connection closes before any response.
  */
-export async function startEgress(options: EgressOptions): Promise<Egress> {
+export async function startOutboundProxy(options: EgressOptions): Promise<OutboundProxy> {
   const { listen = LOOPBACK } = options;
-  const wires = new Map<string, StartedWire>();
-  for (const [host, to] of Object.entries(options.hosts)) wires.set(host, await startWire({ name: `${options.node}->${host}`, to }));
-  const wireOf = (host: string): StartedWire => {
+  const wires = new Map<string, StartedTcpFaultProxy>();
+  for (const [host, to] of Object.entries(options.hosts))
+    wires.set(host, await startTcpFaultProxy({ name: `${options.node}->${host}`, to }));
+  const wireOf = (host: string): StartedTcpFaultProxy => {
     const wire = wires.get(host);
     if (wire === undefined) {
       throw new Error(
@@ -52,7 +53,7 @@ export async function startEgress(options: EgressOptions): Promise<Egress> {
     return wire === undefined ? undefined : { host: LOOPBACK, port: wire.port };
   };
 
-  const forward = makeForward((response) => response.socket?.resetAndDestroy());
+  const forward = createHttpForwarder((response) => response.socket?.resetAndDestroy());
   const { server, port, close } = await listenOnLoopback((request, response) => {
     const url = parseAbsoluteUrl(request.url);
     const to = url === undefined ? undefined : wireEndpoint(url.host);

@@ -13,10 +13,10 @@ export interface Passed {
 }
 
 /** Sends a request through the normal load balancing. Rejects if the connection breaks before the response begins. */
-export type SendOn = (request: Passed) => Promise<IncomingMessage>;
+export type SendToBalancer = (request: Passed) => Promise<IncomingMessage>;
 
 /** A middleware of the lab's balancer. It returns true if it handles the request, or false to pass it on unread. */
-export type Hop = (request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn) => boolean;
+export type BalancerMiddleware = (request: IncomingMessage, response: ServerResponse, sendToBalancer: SendToBalancer) => boolean;
 
 /** Reads a request with its whole body. */
 export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
@@ -28,9 +28,13 @@ export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
  * Puts a middleware in front of the balancer's listener. Requests that the middleware sends come back to the same port with a marker
  * header, which makes them bypass it.
  */
-export function withHop(balance: RequestListener, getMiddleware: () => Hop | undefined, getPort: () => number): RequestListener {
+export function withMiddleware(
+  balance: RequestListener,
+  getMiddleware: () => BalancerMiddleware | undefined,
+  getPort: () => number,
+): RequestListener {
   const markerHeader = `x-${randomUUID()}`;
-  const sendToBalancer: SendOn = ({ method, url, headers, body }) =>
+  const sendToBalancer: SendToBalancer = ({ method, url, headers, body }) =>
     new Promise((resolve, reject) => {
       const { 'transfer-encoding': _chunked, ...others } = headers;
       const length = body.length > 0 ? { 'content-length': String(body.length) } : {};

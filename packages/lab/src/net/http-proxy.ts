@@ -18,7 +18,7 @@ export type Forward = (request: IncomingMessage, response: ServerResponse, forwa
  * set on the response override the upstream's. If the upstream aborts its response, the client's is aborted too.
  * @param onFailure is called if the upstream is unreachable or disconnects before it responds
  */
-export function makeForward(onFailure: (response: ServerResponse, error: Error) => void): Forward {
+export function createHttpForwarder(onFailure: (response: ServerResponse, error: Error) => void): Forward {
   const proxy = createProxyServer({ agent: false });
   const bufferedResponses = new WeakSet<object>();
 

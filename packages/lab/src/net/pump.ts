@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Toxics } from './toxics.js';
+import type { NetworkFaults } from './toxics.js';
 
 /** An event of the source socket that has not yet been forwarded. `at` is the time at which it arrived. */
 type SocketEvent = { readonly at: number } & (
@@ -19,7 +19,13 @@ const SLICE_MS = 50;
  * @param delayed whether the injected delay applies to this direction
  * @param isLost decides whether a chunk of that size is dropped
  */
-export function pump(from: Socket, to: Socket, toxics: Toxics, delayed: boolean, isLost: (bytes: number) => boolean = () => false): void {
+export function forwardWithNetworkFaults(
+  from: Socket,
+  to: Socket,
+  toxics: NetworkFaults,
+  delayed: boolean,
+  isLost: (bytes: number) => boolean = () => false,
+): void {
   const queue: SocketEvent[] = [];
   let waitingBytes = 0;
   let throttledUntil = 0;

@@ -1,13 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
-import { bufferRequest, type Hop, type SendOn } from './hop.js';
+import { type BalancerMiddleware, bufferRequest, type SendToBalancer } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
 /**
  * Sends the request, and sends it again if no response has begun after `afterMs`. The client receives the response that comes first.
  * The slower request is not cancelled.
  */
-async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn, afterMs: number): Promise<void> {
+async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendToBalancer, afterMs: number): Promise<void> {
   const buffered = await bufferRequest(request);
   const first = sendToBalancer(buffered);
   let timer: NodeJS.Timeout | undefined;
@@ -29,8 +29,8 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendT
  * Creates a middleware for the balancer, which duplicates a POST to the next node if the first has not responded within
  * `afterMs`. The middleware returns true for the requests that it handles.
  */
-export const repeatingHop =
-  (afterMs: number): Hop =>
+export const duplicatingMiddleware =
+  (afterMs: number): BalancerMiddleware =>
   (request, response, sendToBalancer) => {
     if (request.method !== 'POST') return false;
     respond(request, response, sendToBalancer, afterMs).catch((error: unknown) => badGateway(response, String(error)));

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import { LOOPBACK, portOf } from 'fake-aisbf/net';
-import type { Pems } from './certificate.js';
+import type { CertificateAndKey } from './certificate.js';
 import type { Endpoint } from './endpoint.js';
 
 /** A TLS-terminating proxy in front of a plain TCP server, like one on a node's machine. */
@@ -19,7 +19,7 @@ function pipeUntilClosed(source: Socket, destination: Socket): void {
 }
 
 /** Starts the proxy on a free loopback port, with the certificate and key in `pems`. It does not keep this process alive. */
-export async function startTlsFront(to: Endpoint, pems: Pems): Promise<TlsFront> {
+export async function startTlsFront(to: Endpoint, pems: CertificateAndKey): Promise<TlsFront> {
   const openSockets = new Set<Socket>();
   const server = createServer(pems, (client) => {
     const upstream = connect({ ...to, noDelay: true });

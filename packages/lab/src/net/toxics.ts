@@ -1,5 +1,5 @@
 /** The network faults that a TCP proxy currently injects (Toxiproxy calls them toxics). Callers can wait for them to change. */
-export class Toxics {
+export class NetworkFaults {
   #delayMs = 0;
   #silent = false;
   #bytesPerSecond = Number.POSITIVE_INFINITY;

@@ -3,11 +3,11 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { canBind, holdPort, LOOPBACK, type PortHold, portOf } from 'fake-aisbf/net';
 import { omitUndefined } from '../omit-undefined.js';
 import type { Endpoint } from './endpoint.js';
-import { pump } from './pump.js';
-import { Toxics } from './toxics.js';
+import { forwardWithNetworkFaults } from './pump.js';
+import { NetworkFaults } from './toxics.js';
 
 /** A TCP proxy on the link between 2 components of the lab. Its methods inject network faults, which last until {@link revert}. */
-export interface Wire {
+export interface TcpFaultProxy {
   readonly name: string;
   readonly port: number;
   /** Delays the data that the target sends. */
@@ -41,7 +41,7 @@ export interface WireOptions {
   readonly listen?: string;
 }
 
-export interface StartedWire extends Wire {
+export interface StartedTcpFaultProxy extends TcpFaultProxy {
   /** The number of connections accepted so far. */
   readonly connections: number;
   /** Sends new connections to another address, and resets the open ones. */
@@ -54,19 +54,19 @@ export interface StartedWire extends Wire {
  * `reset()` also resets open connections, whereas `reset(k)` affects only new ones. If the target is unreachable, the client's
  * connection is reset, because it has already been accepted.
  */
-export async function startWire(options: WireOptions): Promise<StartedWire> {
+export async function startTcpFaultProxy(options: WireOptions): Promise<StartedTcpFaultProxy> {
   const canBindFrom = options.from !== undefined && (await canBind(options.from));
   const wire = new ProxyWire(options, canBindFrom ? options.from : undefined);
   await wire.listen(options.port ?? 0);
   return wire;
 }
 
-class ProxyWire implements StartedWire {
+class ProxyWire implements StartedTcpFaultProxy {
   readonly name: string;
   readonly #from: string | undefined;
   readonly #listen: string;
   /** The injected delay, silence, throttling and data loss. */
-  readonly #toxics = new Toxics();
+  readonly #toxics = new NetworkFaults();
   readonly #sockets = new Set<Socket>();
   #to: Endpoint;
   #port = 0;
@@ -200,8 +200,8 @@ class ProxyWire implements StartedWire {
     };
     // Each call forwards one direction and applies the injected faults.
     const isDelayed = { requests: false, responses: true };
-    pump(client, target, this.#toxics, isDelayed.requests);
-    pump(target, client, this.#toxics, isDelayed.responses, isLost);
+    forwardWithNetworkFaults(client, target, this.#toxics, isDelayed.requests);
+    forwardWithNetworkFaults(target, client, this.#toxics, isDelayed.responses, isLost);
   }
 
   #nextTarget(): Endpoint {

@@ -1,6 +1,6 @@
 import { schemaSql } from 'fake-aisbf/schema';
 import { startChild } from '../process/child.js';
-import { fakeScript } from '../process/package-files.js';
+import { fakeAisbfScriptPath } from '../process/package-files.js';
 import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
@@ -8,7 +8,7 @@ import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 /** Returns the command line of a fake node. A quirk is a named misbehaviour that the node imitates. */
 function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
   return [
-    fakeScript('node/main.js'),
+    fakeAisbfScriptPath('node/main.js'),
     '--port',
     String(node.port),
     '--contract',
@@ -24,7 +24,7 @@ function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly stri
  * Returns how to start fake nodes. A fake node is this project's imitation of AISBF, with the same files, tables and Redis keys.
  * `repair` turns off the imitated bug that keeps some releases from connecting to MySQL.
  */
-export function fakeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
+export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
   return {
     name: 'fake',
     available: async () => true,

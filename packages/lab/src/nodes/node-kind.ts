@@ -1,6 +1,6 @@
 import type { LabContract, NodeKindName } from '../lab-options.js';
-import type { Child } from '../process/child.js';
-import type { Warden } from '../process/warden.js';
+import type { LabChildProcess } from '../process/child.js';
+import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 
@@ -19,7 +19,7 @@ export interface NodeStart {
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
   /** The watchdog that kills the process when the lab ends. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
 }
 
 /** The settings for starting a node in a container. */
@@ -41,9 +41,9 @@ export interface NodeKind {
   /** Returns true, or the reason why such nodes cannot be started here and what to do about it. */
   available(spec: Pick<LabSpec, 'contract' | 'release'>): Promise<true | string>;
   /** Returns SQL for an empty schema that creates the nodes' tables and the rows that a first start inserts. */
-  tables(spec: LabSpec, server: Mariadb, warden: Warden): Promise<string>;
+  tables(spec: LabSpec, server: Mariadb, warden: LabWatchdog): Promise<string>;
   /** Starts a node as a local process, and resolves once `GET /` succeeds. */
-  start(node: NodeStart): Promise<Child>;
+  start(node: NodeStart): Promise<LabChildProcess>;
   /** The image for the nodes' containers: `node` (Node.js) or `aisbf` (Python). */
   readonly imageRole: 'node' | 'aisbf';
   /** Returns the command, environment and mounts that start a node in a container. */

@@ -1,5 +1,5 @@
 import { startChild } from '../process/child.js';
-import { containerLaunchOf, type LaunchOptions, launchOf } from '../real/launch.js';
+import { containerLaunchCommand, type LaunchOptions, localLaunchCommand } from '../real/launch.js';
 import { installed } from '../real/places.js';
 import { realTables } from '../real/tables.js';
 import { send } from '../send.js';
@@ -18,7 +18,7 @@ function assertInstalled(node: Pick<NodeStart, 'id' | 'release'>): void {
 async function start(node: NodeStart, options: LaunchOptions) {
   assertInstalled(node);
   return startChild({
-    ...(await launchOf(node, options)),
+    ...(await localLaunchCommand(node, options)),
     name: node.id,
     warden: node.warden,
     ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 5000 })).status === 200,
@@ -30,7 +30,7 @@ async function start(node: NodeStart, options: LaunchOptions) {
  * Returns how to start nodes of released AISBF from its Python package.
  * `repair` patches, in memory, the bug that keeps some releases from connecting to MySQL.
  */
-export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
+export function realNodeKind(options: LaunchOptions = { repair: false }): NodeKind {
   return {
     name: 'real',
     async available({ contract, release }) {
@@ -45,7 +45,7 @@ export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
     imageRole: 'aisbf',
     async contained(node) {
       assertInstalled(node);
-      return { ...containerLaunchOf(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
+      return { ...containerLaunchCommand(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
     },
   };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { omitUndefined } from '../omit-undefined.js';
 import { FOLDER_VARIABLE } from './lab-folder.js';
-import type { Warden } from './warden.js';
+import type { LabWatchdog } from './warden.js';
 
 export interface ChildOptions {
   readonly name: string;
@@ -14,14 +14,14 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
   /** The lab's watchdog. It owns the lab's folder (`dir`), and kills the registered processes when the lab ends. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   /** A readiness test that is polled until it returns true. A rejection counts as "not ready yet". */
   readonly ready: () => Promise<boolean>;
   readonly readyTimeoutMs: number;
 }
 
 /** A child process of the lab, with its process group. */
-export interface Child {
+export interface LabChildProcess {
   readonly name: string;
   readonly pid: number;
   alive(): boolean;
@@ -45,7 +45,7 @@ const POLL_INTERVAL_MS = 75;
  * Starts a process in its own process group, logs its output to a file in the lab's folder, and waits until it is ready.
  * @throws with the reason and the last log lines if it exits or is not ready in time; the process is then killed
  */
-export async function startChild(options: ChildOptions): Promise<Child> {
+export async function startChild(options: ChildOptions): Promise<LabChildProcess> {
   const { name, warden } = options;
   mkdirSync(join(warden.dir, 'logs'), { recursive: true });
   const logFile = join(warden.dir, 'logs', `${name}.log`);
@@ -99,7 +99,7 @@ async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptio
   }
 }
 
-function createHandle(name: string, child: ChildProcess, pid: number, exited: Promise<number | null>, logFile: string): Child {
+function createHandle(name: string, child: ChildProcess, pid: number, exited: Promise<number | null>, logFile: string): LabChildProcess {
   const alive = () => child.exitCode === null && child.signalCode === null;
   const signal = (kind: NodeJS.Signals) => {
     if (alive()) signalGroup(pid, kind);
@@ -142,7 +142,7 @@ function signalGroup(pid: number, kind: NodeJS.Signals): void {
   }
 }
 
-async function waitUntilReady({ ready, readyTimeoutMs }: ChildOptions, child: Child): Promise<void> {
+async function waitUntilReady({ ready, readyTimeoutMs }: ChildOptions, child: LabChildProcess): Promise<void> {
   const finished = new AbortController();
   let lastError: unknown;
   const polling = (async () => {

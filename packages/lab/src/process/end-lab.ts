@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeMarked } from '../docker/leftovers.js';
-import { adoptedIn, FOLDER_VARIABLE } from './lab-folder.js';
-import { isAlive, type ProcessIdentity, processesWith } from './process-identity.js';
+import { removeContainersOfDeadLab } from '../docker/leftovers.js';
+import { FOLDER_VARIABLE, registeredLabProcesses } from './lab-folder.js';
+import { isAlive, type ProcessIdentity, processesWithEnvVariable } from './process-identity.js';
 
 const KILL_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 20;
@@ -11,7 +11,7 @@ const POLL_INTERVAL_MS = 20;
  * Kills every process of a lab, and removes its containers and its folder.
  * @throws if a process survives SIGKILL, or if the folder cannot be removed
  */
-export async function endLab(folder: string): Promise<void> {
+export async function destroyLab(folder: string): Promise<void> {
   const deadline = Date.now() + KILL_TIMEOUT_MS;
   for (let survivors = runningProcessesOf(folder); survivors.length > 0; survivors = runningProcessesOf(folder)) {
     for (const identity of survivors) killGroup(identity);
@@ -23,7 +23,7 @@ export async function endLab(folder: string): Promise<void> {
     await sleep(POLL_INTERVAL_MS);
   }
   // This removes the lab's containers, if it has any.
-  await removeMarked(folder);
+  await removeContainersOfDeadLab(folder);
   await rm(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 50 });
 }
 
@@ -32,8 +32,8 @@ export async function endLab(folder: string): Promise<void> {
  * started just as their parent was killed. Those are found by an environment variable that names the folder.
  */
 function runningProcessesOf(folder: string): readonly ProcessIdentity[] {
-  const registered = adoptedIn(folder).filter(isAlive);
-  const foundByVariable = processesWith(FOLDER_VARIABLE, folder).filter(({ pid }) => pid !== process.pid);
+  const registered = registeredLabProcesses(folder).filter(isAlive);
+  const foundByVariable = processesWithEnvVariable(FOLDER_VARIABLE, folder).filter(({ pid }) => pid !== process.pid);
   return [...registered, ...foundByVariable];
 }
 

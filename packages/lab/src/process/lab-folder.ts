@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { identify, isAlive, type ProcessIdentity, pidNamespace } from './process-identity.js';
+import { identifyProcess, isAlive, type ProcessIdentity, pidNamespace } from './process-identity.js';
 
 /** Every process of a lab has this environment variable. Its value is the lab's folder. */
 export const FOLDER_VARIABLE = 'AISBF_CHECK_LAB_DIR';
@@ -20,7 +20,7 @@ const RANDOM_SUFFIX_LENGTH = 6;
  * exists without a known owner.
  */
 export function makeLabFolder(): string {
-  const owner = identify(process.pid);
+  const owner = identifyProcess(process.pid);
   if (owner === undefined)
     throw new Error(
       'Failed to make a lab folder: this process cannot be found among the running ones. Please check that /proc or ps works.',
@@ -47,12 +47,12 @@ export function isAbandoned(folder: string): boolean {
 }
 
 /** Records a process in the lab's folder, so that any later cleanup can find it. */
-export function noteAdopted(folder: string, identity: ProcessIdentity): void {
+export function registerLabProcess(folder: string, identity: ProcessIdentity): void {
   appendFileSync(join(folder, PROCESS_LIST_FILE), `${identity.pid} ${identity.startTime}\n`);
 }
 
 /** Returns the processes that were recorded in the lab's folder. Some may have exited. */
-export function adoptedIn(folder: string): readonly ProcessIdentity[] {
+export function registeredLabProcesses(folder: string): readonly ProcessIdentity[] {
   const file = join(folder, PROCESS_LIST_FILE);
   if (!existsSync(file)) return [];
   const identities: ProcessIdentity[] = [];

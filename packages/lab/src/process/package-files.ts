@@ -5,12 +5,12 @@ import { dirname, join } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 
 /** Returns `inPackage` if this code runs from `node_modules`, or else `inRepository`, which may name the repository's npm scripts. */
-export const chooseAdvice = (inRepository: string, inPackage: string): string =>
+export const adviceForRepositoryOrPackage = (inRepository: string, inPackage: string): string =>
   /[\\/]node_modules[\\/]/.test(import.meta.dirname) ? inPackage : inRepository;
 
 function requireBuilt(script: string): string {
   if (!existsSync(script)) {
-    const remedy = chooseAdvice('run npm run build', 'reinstall aisbf-check-lab');
+    const remedy = adviceForRepositoryOrPackage('run npm run build', 'reinstall aisbf-check-lab');
     throw new Error(`Failed to find ${script}: the package is not built. Please ${remedy}.`);
   }
   return script;
@@ -25,7 +25,7 @@ function findAbove(name: string): string {
 }
 
 /** The folder of the package with the fake nodes and providers. */
-export const fakeFolder = (): string => dirname(createRequire(import.meta.url).resolve('fake-aisbf/package.json'));
+export const fakeAisbfPackageFolder = (): string => dirname(createRequire(import.meta.url).resolve('fake-aisbf/package.json'));
 
 /**
  * The path of a compiled script of this package, so that child processes run plain JavaScript even when the caller runs from `src`.
@@ -34,7 +34,7 @@ export const fakeFolder = (): string => dirname(createRequire(import.meta.url).r
 export const labScript = (relative: string): string => requireBuilt(join(dirname(findAbove('package.json')), 'dist', relative));
 
 /** Returns the path of a compiled script of the fake-aisbf package, such as `node/main.js`. */
-export const fakeScript = (relative: string): string => requireBuilt(join(fakeFolder(), 'dist', relative));
+export const fakeAisbfScriptPath = (relative: string): string => requireBuilt(join(fakeAisbfPackageFolder(), 'dist', relative));
 
 /** Returns the path of a file in the `docker` folder, which is at the repository's root or inside the installed package. */
-export const dockerPath = (...names: string[]): string => join(dirname(findAbove(join('docker', 'compose.yaml'))), ...names);
+export const pathInDockerFolder = (...names: string[]): string => join(dirname(findAbove(join('docker', 'compose.yaml'))), ...names);

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { releasesFolder } from 'fake-aisbf/releases';
-import { fakeFolder } from './package-files.js';
+import { fakeAisbfPackageFolder } from './package-files.js';
 
 /**
  * Returns the `node_modules` folder that holds the fake node's dependencies, by locating one of them.
@@ -16,7 +16,7 @@ function packagesFolder(root: string): string {
 
 /** Returns the host folders that a container needs to run a fake node. They are mounted at the same paths, so no path needs translating. */
 export function packageMounts(): readonly string[] {
-  const root = fakeFolder();
+  const root = fakeAisbfPackageFolder();
   const folders = [packagesFolder(root), root, releasesFolder()];
   const isInsideAnother = (folder: string): boolean => folders.some((other) => folder.startsWith(`${other}${path.sep}`));
   return folders.filter((folder) => !isInsideAnother(folder));

@@ -9,13 +9,13 @@ export interface ProcessIdentity {
 }
 
 /** Returns the identity of a running process, or undefined if it has exited or is a zombie. */
-export function identify(pid: number): ProcessIdentity | undefined {
+export function identifyProcess(pid: number): ProcessIdentity | undefined {
   const startTime = process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
   return startTime === undefined ? undefined : { pid, startTime };
 }
 
 export function isAlive(identity: ProcessIdentity): boolean {
-  return identify(identity.pid)?.startTime === identity.startTime;
+  return identifyProcess(identity.pid)?.startTime === identity.startTime;
 }
 
 /**
@@ -33,12 +33,12 @@ export function pidNamespace(): string {
 }
 
 /** Returns this user's running processes whose environment has `NAME=VALUE`. It finds none on systems other than Linux. */
-export function processesWith(name: string, value: string): readonly ProcessIdentity[] {
+export function processesWithEnvVariable(name: string, value: string): readonly ProcessIdentity[] {
   if (process.platform !== 'linux') return [];
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
     .filter((entry) => environmentOf(entry).includes(`${name}=${value}`))
-    .map((entry) => identify(Number(entry)))
+    .map((entry) => identifyProcess(Number(entry)))
     .filter((identity) => identity !== undefined);
 }
 

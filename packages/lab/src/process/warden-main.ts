@@ -2,7 +2,7 @@
  * The entry point of a lab's watchdog process (the "warden"). It waits until the pipe from the lab's process closes, for any reason, and
  * then kills the lab's processes and removes its folder. Its argument is the lab's folder.
  */
-import { endLab } from './end-lab.js';
+import { destroyLab } from './end-lab.js';
 
 const folder = process.argv[2];
 if (folder === undefined) throw new Error('Failed to start the warden: no folder given. Please start it through startWarden().');
@@ -13,4 +13,4 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal
 process.stdin.resume();
 process.stdin.on('error', () => undefined);
 await new Promise<void>((resolve) => process.stdin.once('close', () => resolve()));
-await endLab(folder);
+await destroyLab(folder);

@@ -1,18 +1,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { endLab } from './end-lab.js';
-import { abandonedFolders, makeLabFolder, noteAdopted } from './lab-folder.js';
+import { destroyLab } from './end-lab.js';
+import { abandonedFolders, makeLabFolder, registerLabProcess } from './lab-folder.js';
 import { labScript } from './package-files.js';
-import { identify } from './process-identity.js';
+import { identifyProcess } from './process-identity.js';
 
 /** Cleans up every lab that was left behind because both its owning process and its watchdog were killed. */
-export async function sweep(): Promise<void> {
-  await Promise.all(abandonedFolders().map(endLab));
+export async function cleanUpAbandonedLabs(): Promise<void> {
+  await Promise.all(abandonedFolders().map(destroyLab));
 }
 
 /** A lab's watchdog. It kills everything that the lab started and removes its folder, even if the lab's own process is killed. */
-export interface Warden {
+export interface LabWatchdog {
   /** The lab's temporary folder. Its path is short enough for Unix sockets. */
   readonly dir: string;
   /** Registers a process group, which is killed on {@link release} or when this process dies. */
@@ -27,9 +27,9 @@ export interface Warden {
  * Starts a watchdog: a detached process that holds a pipe from this process. The pipe closes on `release`, or when this process dies.
  * The watchdog then kills all registered process groups and removes the folder.
  */
-export async function startWarden(): Promise<Warden> {
+export async function startLabWatchdog(): Promise<LabWatchdog> {
   const script = labScript('process/warden-main.js');
-  await sweep();
+  await cleanUpAbandonedLabs();
   const dir = makeLabFolder();
   // This process may itself belong to another lab, which kills every process that has its AISBF_CHECK_LAB_DIR. So only PATH is passed on.
   const env = { PATH: process.env['PATH'] };
@@ -47,16 +47,16 @@ export async function startWarden(): Promise<Warden> {
       releaseCallbacks.add(callback);
     },
     adopt(pid) {
-      const identity = identify(pid);
+      const identity = identifyProcess(pid);
       // A child that has already exited needs no cleanup.
-      if (identity !== undefined) noteAdopted(dir, identity);
+      if (identity !== undefined) registerLabProcess(dir, identity);
     },
     async release() {
       watchdog.ref();
       watchdog.stdin.end();
       await ended;
       // The folder remains if the watchdog itself was killed.
-      if (existsSync(dir)) await endLab(dir);
+      if (existsSync(dir)) await destroyLab(dir);
       for (const callback of releaseCallbacks) callback();
       releaseCallbacks.clear();
     },

@@ -59,7 +59,7 @@ function environment(node: NodeStart): Launch['env'] {
 }
 
 /** Returns the command that starts a released AISBF node as a local process, from its unmodified package. */
-export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
+export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
   const { python, share: workingDirOf } = places();
   const isRoot = process.getuid?.() === 0;
   const unshareCommand = isRoot ? await findUnshare() : undefined;
@@ -79,7 +79,7 @@ export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Prom
  * Returns the command that starts a released node in a container. The image supplies only Python, in the version of the virtual environment;
  * the packages are mounted read-only from the host. `--unprivileged` hides that the node is root, so that it logs below HOME.
  */
-export function containerLaunchOf(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
+export function containerLaunchCommand(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
   const { environment: virtualEnvironment, packages, tokenizers, share: workingDirOf, release: releaseFolderOf } = places();
   const switches = ['--unprivileged', ...(repair ? ['--repair'] : [])];
   return {

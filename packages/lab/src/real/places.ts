@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
-import { chooseAdvice, dockerPath } from '../process/package-files.js';
+import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../process/package-files.js';
 import { cacheFolder } from './cache-folder.js';
 
 /** tiktoken looks a tokenizer file up by the SHA-1 of the address it would download it from. */
@@ -25,9 +25,9 @@ export interface InstallPaths {
   share(version: string): string;
 }
 
-export const requirementsFile = (): string => dockerPath('aisbf', 'requirements.txt');
+export const requirementsFile = (): string => pathInDockerFolder('aisbf', 'requirements.txt');
 /** Returns the path of the lab's Python script that starts AISBF with in-memory patches. */
-export const launcherFile = (): string => dockerPath('aisbf', 'launch.py');
+export const launcherFile = (): string => pathInDockerFolder('aisbf', 'launch.py');
 
 function sitePackagesOf(environment: string): string {
   const lib = join(environment, 'lib');
@@ -57,6 +57,6 @@ export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
-  const command = chooseAdvice('npm run setup -- --real', 'aisbf-check lab --install');
+  const command = adviceForRepositoryOrPackage('npm run setup -- --real', 'aisbf-check lab --install');
   return `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
 }

@@ -7,11 +7,11 @@ import process from 'node:process';
 import { holdPort } from 'fake-aisbf/net';
 import { buildSetup } from '../files/build-setup.js';
 import type { NodeSetup } from '../files/node-files.js';
-import { quoted } from '../files/seed-sql.js';
+import { sqlStringLiteral } from '../files/seed-sql.js';
 import { writeHome } from '../files/write-home.js';
 import type { NodeStart } from '../nodes/node-kind.js';
-import type { Child } from '../process/child.js';
-import type { Warden } from '../process/warden.js';
+import type { LabChildProcess } from '../process/child.js';
+import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 import { dumpSchema } from './dump-schema.js';
@@ -23,9 +23,9 @@ export interface TablesOptions {
   /** A running server, on which a temporary schema is created. */
   readonly server: Mariadb;
   /** The lab's watchdog. Its `dir` is the lab's temporary folder. */
-  readonly warden: Warden;
+  readonly warden: LabWatchdog;
   /** Starts a node and waits until it is ready. */
-  readonly start: (node: NodeStart) => Promise<Child>;
+  readonly start: (node: NodeStart) => Promise<LabChildProcess>;
 }
 
 /** The name of the temporary schema, and of its MySQL account. */
@@ -47,8 +47,8 @@ function withoutRedis(setup: NodeSetup): NodeSetup {
  */
 async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
-  const account = `${quoted(SCHEMA)}@'%'`;
-  await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${quoted(password)};
+  const account = `${sqlStringLiteral(SCHEMA)}@'%'`;
+  await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${sqlStringLiteral(password)};
     GRANT ALL ON ${SCHEMA}.* TO ${account}`);
   const hold = await holdPort();
   const home = join(warden.dir, 'nodes', 'first-start');

@@ -3,12 +3,12 @@ import { allChecks, assess } from 'aisbf-check';
 import { readNamedRecord } from 'aisbf-check/runs';
 import { expect, test } from 'vitest';
 import { anonymise } from './anonymise.js';
-import { recordedShape } from './recorded-shape.js';
+import { labShapeFromRun } from './recorded-shape.js';
 
 test('replaces every id of the cluster, in both the lab and the record that it is compared with', async () => {
   const records = join(import.meta.dirname, '../../../../fixtures/records');
   const seen = assess(await readNamedRecord('0.99.87-n3-on-another-database.ndjson', records), allChecks, { now: new Date() });
-  const { shape, recorded } = anonymise(seen, recordedShape(seen.view));
+  const { shape, recorded } = anonymise(seen, labShapeFromRun(seen.view));
   const [finding] = recorded.document.findings;
   expect(finding).toMatchObject({ title: 'node-3 does not use the shared database', culprits: [{ factor: 'node', level: 'node-3' }] });
 

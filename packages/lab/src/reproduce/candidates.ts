@@ -17,7 +17,7 @@ export interface RecordedSymptoms {
 }
 
 /** A fault and target that might reproduce the recorded run. */
-export interface Candidate {
+export interface CandidateFault {
   readonly fault: Fault;
   /** It is empty if the fault takes no target. */
   readonly target: string;
@@ -75,11 +75,11 @@ function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
 }
 
 /** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
-export function candidatesFor(
+export function listCandidateFaults(
   symptoms: RecordedSymptoms,
   spec: LabSpec,
   { engine, nodeKind }: { readonly engine: EngineName; readonly nodeKind: NodeKindName },
-): readonly Candidate[] {
+): readonly CandidateFault[] {
   const supportsEngine = (fault: Fault): boolean => fault.engine === undefined || fault.engine === engine;
   const supportsNodeKind = ({ released: worksOnRealNodes }: Fault): boolean => nodeKind === 'fake' || worksOnRealNodes;
   return knownFaults

@@ -1,6 +1,6 @@
 import { allChecks, type Finding } from 'aisbf-check';
 import type { Lab } from '../lab.js';
-import { checkLab } from '../score/diagnose-lab.js';
+import { runChecksOnLab } from '../score/diagnose-lab.js';
 
 /**
  * Diagnoses a lab and returns the findings.
@@ -10,6 +10,6 @@ import { checkLab } from '../score/diagnose-lab.js';
  */
 export async function findingsOf(lab: Lab, checks?: readonly string[], observeMs?: number): Promise<readonly Finding[]> {
   const selection = checks === undefined ? {} : { checks: allChecks.filter(({ id }) => checks.includes(id)) };
-  const { document } = await checkLab(lab, { ...selection, observeMs });
+  const { document } = await runChecksOnLab(lab, { ...selection, observeMs });
   return document.findings;
 }

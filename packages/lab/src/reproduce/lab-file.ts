@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 import type { LabOptions } from '../lab-options.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
-import { recordedShape } from './recorded-shape.js';
+import { labShapeFromRun } from './recorded-shape.js';
 
 /** The name of the file in which `aisbf-check reproduce` stores a lab and its faults. */
 export const LAB_FILE = 'lab.json';
@@ -53,7 +53,7 @@ export async function labFrom(path: string): Promise<LabOptions> {
     const record = await readNamedRecord(file, process.cwd());
     const { view: evaluatedRun } = assess(record, allChecks, { now: new Date() });
     // The lab imitates the cluster that the run tested.
-    const { spec, undeclared, upstreamHeader } = recordedShape(evaluatedRun);
+    const { spec, undeclared, upstreamHeader } = labShapeFromRun(evaluatedRun);
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {

@@ -10,11 +10,11 @@ export interface Difference {
 }
 
 /** Returns the test cases of a run that failed or were inconclusive. */
-export const differencesOf = ({ cells }: RunView): readonly Difference[] =>
+export const failedOrInconclusiveCases = ({ cells }: RunView): readonly Difference[] =>
   cells.flatMap(({ id, verdict: { status, code } }) => (status === 'fail' || status === 'unknown' ? [{ id, status, code }] : []));
 
 /** How closely a lab's failures match those of a recorded cluster. */
-export interface Likeness {
+export interface FailureSimilarity {
   /** The number of recorded failures that the lab has too, in the same test case and with the same code. */
   readonly same: number;
   /** The number of recorded failures. */
@@ -26,11 +26,11 @@ export interface Likeness {
 }
 
 /** Compares a lab's run with a recorded one. An inconclusive case of the record counts as a failure only if the lab evaluated it. */
-export function likenessOf(recorded: RunView, lab: RunView): Likeness {
+export function compareFailures(recorded: RunView, lab: RunView): FailureSimilarity {
   const evaluatedInLab = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
   const passedInRecord = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
-  const recordedFailures = differencesOf(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
-  const labFailures = new Map(differencesOf(lab).map((failure) => [failure.id, failure]));
+  const recordedFailures = failedOrInconclusiveCases(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
+  const labFailures = new Map(failedOrInconclusiveCases(lab).map((failure) => [failure.id, failure]));
   const sharedFailures = recordedFailures.filter(({ id, status, code }) => {
     const labFailure = labFailures.get(id);
     return labFailure?.status === status && labFailure.code === code;

@@ -1,5 +1,5 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
-import { narrow } from '../spec/narrow.js';
+import { narrowLabSpec } from '../spec/narrow.js';
 import type { LabSpec } from '../spec/spec.js';
 import { startLab } from '../start-lab.js';
 import { findingsOf } from './findings-of.js';
@@ -28,7 +28,7 @@ const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids
  * @param sufficientChecks checks that are known to lead to the finding together
  * @param onStep is called after each step that removed something
  */
-export async function minimise(
+export async function minimiseReproduction(
   { spec, undeclared, upstreamHeader }: RecordedShape,
   faults: readonly string[],
   finding: Finding,
@@ -57,12 +57,12 @@ export async function minimise(
 
   const checks = await reduce('checks', sufficientChecks, (subset) => reproduces(() => spec, subset));
   // `narrowLabSpec` returns the cluster with only the given routes or identities.
-  const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrow(spec, { routes: subset }), checks));
-  const withRoutes = narrow(spec, { routes });
+  const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrowLabSpec(spec, { routes: subset }), checks));
+  const withRoutes = narrowLabSpec(spec, { routes });
   const identities = await reduce('identities', idsOf(spec.identities), (subset) =>
-    reproduces(() => narrow(withRoutes, { identities: subset }), checks),
+    reproduces(() => narrowLabSpec(withRoutes, { identities: subset }), checks),
   );
-  const withIdentities = narrow(withRoutes, { identities });
+  const withIdentities = narrowLabSpec(withRoutes, { identities });
   const nodes = await reduce('nodes', idsOf(spec.nodes), (subset) =>
     reproduces(() => ({ ...withIdentities, nodes: filterByIds(spec.nodes, subset) }), checks),
   );

@@ -4,7 +4,7 @@ import { NO_LIMITS } from '../../../aisbf-check/testing/probe/no-limits.js';
 import { makeSecrets } from '../files/secrets.js';
 import { serverSeed } from '../files/seed-sql.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
-import { recordedShape } from './recorded-shape.js';
+import { labShapeFromRun } from './recorded-shape.js';
 
 const token = new Secret('TOKEN', '');
 const expected = { status: 200 };
@@ -90,7 +90,7 @@ const record: RunRecord = {
 const { view } = assess(record, allChecks, { now: new Date() });
 
 test('derives a lab from the recorded cluster and lists what it had to invent', () => {
-  const { spec, undeclared, upstreamHeader, madeUp } = recordedShape(view);
+  const { spec, undeclared, upstreamHeader, madeUp } = labShapeFromRun(view);
   expect(spec.nodes.map(({ id, name }) => [id, name])).toEqual([
     ['north', 'north'],
     ['south', 'south'],
@@ -119,19 +119,19 @@ test('derives a lab from the recorded cluster and lists what it had to invent', 
 test('invents a rotation for an autoselect if none is known', () => {
   const routes = cluster.routes.filter(({ id }) => id === 'chat' || id === 'direct');
   const unlisted: RunRecord = { ...record, started: { ...record.started, cluster: { ...cluster, routes } }, observations: [] };
-  const { spec } = recordedShape(assess(unlisted, allChecks, { now: new Date() }).view);
+  const { spec } = labShapeFromRun(assess(unlisted, allChecks, { now: new Date() }).view);
   expect(spec.autoselects).toMatchObject([{ id: 'chat', choices: spec.rotations.map(({ id }) => id) }]);
   expect(spec.rotations.map(({ members }) => members.length)).toEqual([1]);
 });
 
 test('contains no recorded address and can be stored in a file', () => {
-  const { spec } = recordedShape(view);
+  const { spec } = labShapeFromRun(view);
   expect(JSON.stringify(spec)).not.toMatch(/10\.0\.0|shop\.example|MYSQL|TOKEN/);
   expect(labSpecSchema.parse(JSON.parse(JSON.stringify(spec)))).toEqual(spec);
 });
 
 test('treats a user with two tokens as one user', () => {
-  const { spec } = recordedShape(view);
+  const { spec } = labShapeFromRun(view);
   const sql = serverSeed(spec, makeSecrets(spec), 'CREATE TABLE users (id INT)');
   expect(sql.match(/INSERT INTO users /g)).toHaveLength(1);
   expect(sql.match(/INSERT INTO user_api_tokens .*\n?.*VALUES \(1,/g)).toHaveLength(2);

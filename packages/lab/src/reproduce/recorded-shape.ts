@@ -38,7 +38,7 @@ const createTargetParser =
     parseModel(model) ?? { kind: 'provider', id: model, model: DEFAULT_MODEL };
 
 /** Creates a provider for the lab, which has only 2 provider types. Every type other than `ollama` becomes `kilo`. */
-export function providerOf(id: string, type: string | undefined, model: string): SpecProvider {
+export function createLabProvider(id: string, type: string | undefined, model: string): SpecProvider {
   const host = `${id.toLowerCase().replaceAll(/[^\w.-]/g, '-')}.internal`;
   return type === undefined || type === 'ollama'
     ? { id, type: 'ollama', host, endpoint: `http://${host}`, model }
@@ -55,7 +55,7 @@ function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotat
   for (const { provider, model } of [...rotations.values()].flat()) add(provider, model);
   for (const id of providers.keys()) add(id, DEFAULT_MODEL);
   if (models.size === 0) add(DEFAULT_PROVIDER_ID, DEFAULT_MODEL);
-  return [...models].map(([id, model]) => providerOf(id, providers.get(id)?.type, model));
+  return [...models].map(([id, model]) => createLabProvider(id, providers.get(id)?.type, model));
 }
 
 /** Returns the rotations that nodes listed, plus invented ones for routes that name a rotation whose members are unknown. */
@@ -117,7 +117,7 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
     username: username ?? id,
     role: role ?? 'user',
     ...omitUndefined({ scope, harness }),
-    ...(target === undefined ? {} : { own: providerOf(target.id, UNKNOWN_TYPE, DEFAULT_MODEL) }),
+    ...(target === undefined ? {} : { own: createLabProvider(target.id, UNKNOWN_TYPE, DEFAULT_MODEL) }),
   };
 }
 
@@ -165,16 +165,16 @@ const noteOn = (label: string, items: readonly string[], suffix = ''): readonly 
   items.length === 0 ? [] : [`${label} ${items.join(', ')}${suffix}`];
 
 /** Derives a lab from a recorded run. It needs no address or secret of the recorded cluster. */
-export function recordedShape(view: RunView): RecordedShape {
+export function labShapeFromRun(view: RunView): RecordedShape {
   // `started` holds the cluster as its file declared it, and `detection` what the run found out about the nodes' release.
   const { started, decided: detection } = view.record;
   const detected = detection === undefined ? {} : { contract: view.ctx.contract.id, release: detection.release };
   const cluster = { ...started.cluster, ...detected, identities: withTestUser(view) };
-  return clusterShape(cluster, recordedListings(view), view.ctx.contract.parseModel);
+  return labShapeFromListings(cluster, recordedListings(view), view.ctx.contract.parseModel);
 }
 
 /** Derives a lab from a cluster and from the providers, rotations and autoselects that its nodes list. */
-export function clusterShape(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
+export function labShapeFromListings(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
   const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
   const declaredRelease = cluster.release;
   const canImitateRelease = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined;
@@ -184,7 +184,7 @@ export function clusterShape(cluster: Cluster, listings: RecordedListings, parse
   const targetOf = createTargetParser(parseModel);
   const providers = providersOf(cluster, targetOf, listings);
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
-  const [selector = providerOf(DEFAULT_PROVIDER_ID, UNKNOWN_TYPE, DEFAULT_MODEL)] = providers;
+  const [selector = createLabProvider(DEFAULT_PROVIDER_ID, UNKNOWN_TYPE, DEFAULT_MODEL)] = providers;
   const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
   const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
   const isSupported = (route: Route): boolean => canServe(route, targetOf(route), identities);

@@ -7,11 +7,11 @@ import { checksThatShow } from 'aisbf-check/runs';
 import type { Lab } from '../lab.js';
 import type { EngineName, LabOptions, NodeKindName } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
-import { checkLab } from '../score/diagnose-lab.js';
+import { runChecksOnLab } from '../score/diagnose-lab.js';
 import { ReusableLab } from '../score/reusable-lab.js';
-import { type Candidate, candidatesFor, type RecordedSymptoms } from './candidates.js';
+import { type CandidateFault, listCandidateFaults, type RecordedSymptoms } from './candidates.js';
 import { findingsOf } from './findings-of.js';
-import { differencesOf, type Likeness, likenessOf } from './likeness.js';
+import { compareFailures, type FailureSimilarity, failedOrInconclusiveCases } from './likeness.js';
 import type { RecordedShape } from './recorded-shape.js';
 
 export interface SearchOptions {
@@ -24,11 +24,11 @@ export interface SearchOptions {
 }
 
 /** One attempt to reproduce the record: the faults that were injected together, and the result. */
-export interface Trial {
+export interface ReproductionTrial {
   /** Each fault has the form `ID[:TARGET]`. */
   readonly faults: readonly string[];
   /** How closely the failed test cases match. Its `share` runs from 0 to 1. */
-  readonly likeness: Likeness;
+  readonly likeness: FailureSimilarity;
   /** Whether the lab leads to the findings of the record, with the same suspects, and to no other. */
   readonly findsTheSame: boolean;
   /** The titles of the lab's findings. */
@@ -41,9 +41,9 @@ export interface Trial {
 
 export interface Search {
   /** It is undefined if no fault resembles the record. */
-  readonly best: Trial | undefined;
+  readonly best: ReproductionTrial | undefined;
   /** All trials, in the order in which they ran. */
-  readonly trials: readonly Trial[];
+  readonly trials: readonly ReproductionTrial[];
 }
 
 /** Returns the errors that the user has not waived. Warnings depend on the machine, so they count only if there is no such error. */
@@ -61,7 +61,7 @@ function symptomsOf({ view, document }: Assessment, byFinding: boolean): Recorde
     ...(byFinding ? { findings } : {}),
     // Alternative suspects that the record could not rule out are tried too.
     suspects: findings.flatMap(({ culprits: suspects, rivals: alternatives }) => [suspects, ...alternatives]),
-    failures: differencesOf(view).map(({ id: testCaseId, code }) => {
+    failures: failedOrInconclusiveCases(view).map(({ id: testCaseId, code }) => {
       const [checkId] = testCaseId.split('/');
       return `${checkId} ${code}`;
     }),
@@ -83,26 +83,26 @@ async function neededChecks(
 }
 
 /** Whether a `node-health` test did not pass, so that a node may fail intermittently. Only then must a trial watch the nodes for a while. */
-const needsObservation = ({ view }: Assessment): boolean => differencesOf(view).some(({ id }) => id.startsWith('node-health/'));
+const needsObservation = ({ view }: Assessment): boolean => failedOrInconclusiveCases(view).some(({ id }) => id.startsWith('node-health/'));
 
-const faultName = ({ fault, target }: Candidate): string => (target === '' ? fault.id : `${fault.id}:${target}`);
+const faultName = ({ fault, target }: CandidateFault): string => (target === '' ? fault.id : `${fault.id}:${target}`);
 
 /** Injects the faults in order, diagnoses the lab, and reverts them. */
-async function runTrial(lab: Lab, candidates: readonly Candidate[], recorded: Assessment): Promise<Trial> {
+async function runTrial(lab: Lab, candidates: readonly CandidateFault[], recorded: Assessment): Promise<ReproductionTrial> {
   const faults = candidates.map(faultName);
   const injected = candidates.map(({ fault, target }) => fault.on(lab, target));
-  const noMatch = { same: 0, of: differencesOf(recorded.view).length, more: 0, share: 0 };
-  let trial: Trial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
+  const noMatch = { same: 0, of: failedOrInconclusiveCases(recorded.view).length, more: 0, share: 0 };
+  let trial: ReproductionTrial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
   try {
     for (const fault of injected) await fault.inject();
     // `undefined` keeps the default observation time, and 0 skips the extra observation.
     const observeMs = needsObservation(recorded) ? undefined : 0;
-    const { view, document } = await checkLab(lab, { observeMs });
+    const { view, document } = await runChecksOnLab(lab, { observeMs });
     const findsTheSame = signatureOf(document) === signatureOf(recorded.document);
     const checks = findsTheSame ? await neededChecks(lab, { view, document }, observeMs) : undefined;
     trial = {
       faults,
-      likeness: likenessOf(recorded.view, view),
+      likeness: compareFailures(recorded.view, view),
       findsTheSame,
       found: document.findings.map(({ title }) => title),
       ...omitUndefined({ checks }),
@@ -118,7 +118,7 @@ async function runTrial(lab: Lab, candidates: readonly Candidate[], recorded: As
 }
 
 /** Returns the trial that best matches the record: first by findings, then by failures. A tie goes to the earlier, likelier trial. */
-const bestMatch = (trials: readonly Trial[]): Trial | undefined =>
+const bestMatch = (trials: readonly ReproductionTrial[]): ReproductionTrial | undefined =>
   trials
     .filter(({ findsTheSame, likeness }) => findsTheSame || likeness.share > 0)
     .toSorted((a, b) => Number(b.findsTheSame) - Number(a.findsTheSame) || b.likeness.share - a.likeness.share)[0];
@@ -126,7 +126,8 @@ const bestMatch = (trials: readonly Trial[]): Trial | undefined =>
 /** A trial with the same findings and at least this similarity ends the search. */
 const MIN_CONCLUSIVE_SIMILARITY = 0.8;
 
-const isConclusive = ({ findsTheSame, likeness }: Trial): boolean => findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
+const isConclusive = ({ findsTheSame, likeness }: ReproductionTrial): boolean =>
+  findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
 
 /**
  * Tries single faults, the most likely first. If the record has several findings, the search then keeps the best fault and tries
@@ -138,19 +139,19 @@ export async function searchFaults(
   recorded: Assessment,
   { spec, undeclared, upstreamHeader }: Omit<RecordedShape, 'madeUp'>,
   options: SearchOptions,
-  onTrial: (trial: Trial) => void,
+  onTrial: (trial: ReproductionTrial) => void,
 ): Promise<Search> {
   const { engine, nodeKind, withinMs, byFinding = true } = options;
-  const candidates = candidatesFor(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
+  const candidates = listCandidateFaults(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
   const labOptions: LabOptions = { shape: { spec, undeclared }, upstreamHeader, engine, nodeKind };
   await using reusableLab = new ReusableLab(labOptions);
   const endsAt = performance.now() + withinMs;
-  const trials: Trial[] = [];
+  const trials: ReproductionTrial[] = [];
   const maxFaults = Math.max(1, mainFindings(recorded.document).length);
-  let kept: readonly Candidate[] = [];
-  let best: Trial | undefined;
+  let kept: readonly CandidateFault[] = [];
+  let best: ReproductionTrial | undefined;
   while (kept.length < maxFaults) {
-    const round: { readonly trial: Trial; readonly combination: readonly Candidate[] }[] = [];
+    const round: { readonly trial: ReproductionTrial; readonly combination: readonly CandidateFault[] }[] = [];
     for (const candidate of candidates) {
       if (kept.includes(candidate)) continue;
       // Once a trial has the same findings, only the likely candidates are still worth comparing.

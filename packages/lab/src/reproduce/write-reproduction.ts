@@ -6,13 +6,13 @@ import { findUpSync } from 'find-up-simple';
 import { withSuspects } from '../api/diagnose.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
 import type { RecordedShape } from './recorded-shape.js';
-import type { Trial } from './search.js';
+import type { ReproductionTrial } from './search.js';
 
 /** Returns a value as a literal for generated TypeScript or YAML. */
 const literal = (value: unknown): string => JSON.stringify(value);
 
 /** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
-function renderTest(finding: Finding, { faults }: Trial, checks: readonly string[] = []): string {
+function renderTest(finding: Finding, { faults }: ReproductionTrial, checks: readonly string[] = []): string {
   const { id, title, suspects } = withSuspects(finding);
   // A record may also name the user's own checks, which the lab does not have.
   const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
@@ -60,7 +60,7 @@ services:
 }
 
 /** Generates the README, which says how to run the reproduction and what the lab had to invent (`madeUp`). */
-function renderReadme({ title, firstCheck }: Finding, { faults, likeness }: Trial, { madeUp }: RecordedShape): string {
+function renderReadme({ title, firstCheck }: Finding, { faults, likeness }: ReproductionTrial, { madeUp }: RecordedShape): string {
   return `# ${title}
 
 A lab that fails as a recorded cluster did: \`${faults.join('` with `')}\`. It has ${likeness.same} of ${likeness.of} failures of the record.
@@ -87,7 +87,7 @@ ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.jo
 export async function writeReproduction(
   folder: string,
   shape: RecordedShape,
-  trial: Trial,
+  trial: ReproductionTrial,
   { findings }: Pick<Document, 'findings'>,
   checks?: readonly string[],
 ): Promise<void> {

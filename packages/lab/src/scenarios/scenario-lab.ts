@@ -4,7 +4,7 @@ import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 
 import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
-import { type UserFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
 
@@ -12,7 +12,7 @@ import type { Scenario } from './scenario-file.js';
 export interface ScenarioLab {
   readonly options: LabOptions;
   /** The user's cluster file, if the scenario names one. */
-  readonly userFile?: UserFile;
+  readonly userFile?: UserClusterFile;
 }
 
 /** Returns the cluster with the scenario's specs (tests that the user wrote). If the scenario has none, the cluster keeps its own. */
@@ -34,7 +34,7 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
 }
 
 /** Writes the file that describes the running lab to aisbf-check, and returns its path. */
-async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promise<string> {
+async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
   const { dir: labFolder } = lab.internals.warden;
   const file = join(labFolder, 'scenario.yaml');
@@ -43,7 +43,7 @@ async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promi
 }
 
 /** Loads the cluster and the checks for one run. It is called for each run, because a fault may change the lab's cluster file. */
-export async function loadSubject(
+export async function loadClusterAndChecks(
   lab: Lab,
   scenario: Scenario,
   { userFile }: ScenarioLab,

@@ -9,10 +9,10 @@ import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { send } from '../send.js';
-import { specFor, startLab } from '../start-lab.js';
+import { labSpecForOptions, startLab } from '../start-lab.js';
 import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
 import { readScenario, type Scenario } from './scenario-file.js';
-import { loadSubject, planScenarioLab, type ScenarioLab } from './scenario-lab.js';
+import { loadClusterAndChecks, planScenarioLab, type ScenarioLab } from './scenario-lab.js';
 
 export interface ScenarioOptions extends Pick<LabOptions, 'engine' | 'containers' | 'nodeKind' | 'repair' | 'log'> {
   /** The function that performs each run. The default is `runChecks` of aisbf-check. */
@@ -81,7 +81,7 @@ export class ScenarioRunner implements AsyncDisposable {
     const scenario = typeof source === 'string' ? await readScenario(source) : source;
     const plan = await planScenarioLab(scenario);
     // `findFault` throws for a misspelt fault, which is thus reported before a lab starts. `labSpecForOptions` describes the lab's cluster.
-    for (const name of scenario.fault) findFault(name, specFor(plan.options));
+    for (const name of scenario.fault) findFault(name, labSpecForOptions(plan.options));
     const lab = await this.#labFor(plan.options);
     try {
       await this.#runIn(lab, scenario, plan, assertions);
@@ -118,7 +118,7 @@ export class ScenarioRunner implements AsyncDisposable {
     const check: CheckLab = async (onlySpecs) => {
       await clearResponseCaches(lab);
       await sendStagingChats(lab, scenario);
-      const { cluster, checks } = await loadSubject(lab, scenario, plan);
+      const { cluster, checks } = await loadClusterAndChecks(lab, scenario, plan);
       const selection = onlySpecs === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...onlySpecs };
       return (this.#options.runChecks ?? runChecks)({ cluster, env: lab.env, ...selection });
     };

@@ -59,14 +59,14 @@ export interface HealthyOutcome extends HealthyCase {
 }
 
 /** Whether a fault was injected, diagnosed correctly without false positives, and reverted. */
-export function isRight(outcome: FaultOutcome): boolean {
+export function isFaultCasePassed(outcome: FaultOutcome): boolean {
   const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame: falsePositives, healed: reverted } = outcome;
   const isDiagnosedCorrectly = [detected, culprit, layer, fix, symptom, exitCode].every(Boolean);
   return inForce && isDiagnosedCorrectly && falsePositives === 0 && reverted;
 }
 
 /** Whether a healthy lab started and had no finding. */
-export const isQuiet = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
+export const isHealthyCasePassed = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
 
 /** Formats a lab's size for the output. */
 export const sizeText = ({ nodes, identities, routes }: LabSize): string =>

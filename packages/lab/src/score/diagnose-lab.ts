@@ -13,7 +13,7 @@ export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env
 }
 
 /** Runs checks against a lab as a user would, with nothing but its cluster file and environment variables. */
-export async function checkLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
+export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
   const { dir: labFolder } = lab.internals.warden;
   const file = join(labFolder, 'checks.yaml');
   const clusterYaml = parseDocument(lab.clusterFile);
@@ -35,6 +35,6 @@ export interface DiagnoseOptions {
 /** Runs every check against a lab and returns the result document. */
 export async function diagnoseLab(lab: Lab, { record, otherClients = 0, completions }: DiagnoseOptions = {}): Promise<Document> {
   await using _clients = otherClients === 0 ? undefined : startOtherClients(lab, otherClients);
-  const { document } = await checkLab(lab, { record, completions });
+  const { document } = await runChecksOnLab(lab, { record, completions });
   return document;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding, Suspect } from '../../../aisbf-check/src/model/finding.js';
-import { judgeComponent } from './judge-component.js';
+import { scoreBlamedComponents } from './judge-component.js';
 
 const node: Suspect = { factor: 'node', level: 'n1' };
 const redis: Suspect = { factor: 'store', level: 'redis' };
@@ -29,27 +29,27 @@ const expected = (...culprits: readonly Suspect[]) =>
 
 describe('the faulty component', () => {
   it('counts as named regardless of the id of the finding', () => {
-    expect(judgeComponent([finding([node])], expected(node))).toEqual({ named: true, offered: true, innocent: [] });
+    expect(scoreBlamedComponents([finding([node])], expected(node))).toEqual({ named: true, offered: true, innocent: [] });
   });
 
   it('is not named by a finding about another component, which is a false positive', () => {
-    expect(judgeComponent([finding([redis])], expected(node))).toEqual({ named: false, offered: false, innocent: ['store redis'] });
+    expect(scoreBlamedComponents([finding([redis])], expected(node))).toEqual({ named: false, offered: false, innocent: ['store redis'] });
   });
 
   it('counts only as offered if it is an alternative', () => {
-    expect(judgeComponent([finding([redis], [[node]])], expected(node))).toEqual({ named: false, offered: true, innocent: [] });
+    expect(scoreBlamedComponents([finding([redis], [[node]])], expected(node))).toEqual({ named: false, offered: true, innocent: [] });
   });
 
   it('is the store for a setting that all nodes share', () => {
-    expect(judgeComponent([finding([redis])], expected(setting)).named).toBe(true);
+    expect(scoreBlamedComponents([finding([redis])], expected(setting)).named).toBe(true);
   });
 
   it('is the node if a finding names both a node and an identity', () => {
-    expect(judgeComponent([finding([node, identity])], expected(node)).named).toBe(true);
-    expect(judgeComponent([finding([identity])], expected(node)).named).toBe(false);
+    expect(scoreBlamedComponents([finding([node, identity])], expected(node)).named).toBe(true);
+    expect(scoreBlamedComponents([finding([identity])], expected(node)).named).toBe(false);
   });
 
   it('is not named if there is no finding', () => {
-    expect(judgeComponent([], expected(node))).toEqual({ named: false, offered: false, innocent: [] });
+    expect(scoreBlamedComponents([], expected(node))).toEqual({ named: false, offered: false, innocent: [] });
   });
 });

@@ -49,7 +49,7 @@ export interface JudgedComponent {
 }
 
 /** Scores a diagnosis by the components that its findings name. The ids of the findings do not matter. */
-export function judgeComponent(findings: readonly Finding[], { culprits, layer }: Expected): JudgedComponent {
+export function scoreBlamedComponents(findings: readonly Finding[], { culprits, layer }: Expected): JudgedComponent {
   const expectedKey = componentsKey(culprits, layer);
   const isExpected = (suspects: readonly Suspect[], finding: Finding): boolean =>
     componentsKey(suspects, finding.layer ?? layer) === expectedKey;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { faultTargets, knownFaults } from '../faults/registry.js';
 import { labSpec } from '../spec/lab-spec.js';
-import { specFor } from '../start-lab.js';
+import { labSpecForOptions } from '../start-lab.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 
 const options: ScoreOptions = {
@@ -58,7 +58,7 @@ describe('fault cases', () => {
     expect(sized.map(({ id }) => id)).toEqual([...new Set(faultCases(options).map(({ id }) => id))]);
     for (const { id, place: target, size } of sized) {
       const fault = knownFaults.find((one) => one.id === id);
-      const targets = fault?.targets(specFor({ ...size })) ?? [];
+      const targets = fault?.targets(labSpecForOptions({ ...size })) ?? [];
       expect(targets.length === 0 ? [''] : targets).toContain(target);
     }
     expect(new Set(sized.map(({ size }) => size?.nodes))).toEqual(new Set([2, 3, 4, 5, 6, 7]));
@@ -73,7 +73,7 @@ describe('healthy labs', () => {
   const cases = healthyCases(options);
 
   it('cover all sizes and both contracts, and are all valid', () => {
-    for (const one of cases) expect(specFor(one.options).routes.map(({ id }) => id)).toEqual(one.options.routes);
+    for (const one of cases) expect(labSpecForOptions(one.options).routes.map(({ id }) => id)).toEqual(one.options.routes);
     const sizes = (of: (one: (typeof cases)[number]['options']) => number) => new Set(cases.map((one) => of(one.options)));
     expect(sizes(({ nodes }) => nodes)).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]));
     expect(sizes(({ identities }) => identities.length)).toEqual(new Set([1, 2, 3, 4]));

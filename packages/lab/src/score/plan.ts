@@ -7,7 +7,7 @@ import { findFault } from '../faults/find-fault.js';
 import { faultTargets, knownFaults } from '../faults/registry.js';
 import type { EngineName, LabContract, NodeKindName } from '../lab-options.js';
 import { labSpec } from '../spec/lab-spec.js';
-import { narrow } from '../spec/narrow.js';
+import { narrowLabSpec } from '../spec/narrow.js';
 import { seededRandom } from '../spec/seeded-random.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { FaultCase, HealthyCase, LabSize } from './case.js';
@@ -114,7 +114,7 @@ function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly Fa
   return cases.map(({ id }) => {
     for (;;) {
       const size = randomSize('aisbf-0.99', random, MIN_TO_COMPARE);
-      const spec = narrow(labSpec(size), size);
+      const spec = narrowLabSpec(labSpec(size), size);
       // Without the dedicated test user (`harness`) no check writes to the database.
       const hasTestUser = spec.identities.some(({ harness }) => harness === true);
       if (!hasTestUser || spec.routes.length < MIN_TO_COMPARE) continue;

@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
-import { proveReady } from '../ready.js';
+import { assertNodeReady } from '../ready.js';
 import { startLab } from '../start-lab.js';
 
 /** A lab that is reused for many faults. It is replaced when a fault leaves it unhealthy. */
@@ -32,7 +32,7 @@ export class ReusableLab implements AsyncDisposable {
 
 async function isHealthy(lab: Lab): Promise<boolean> {
   try {
-    await Promise.all([...lab.nodes, lab.staging].map((node) => proveReady(lab, node)));
+    await Promise.all([...lab.nodes, lab.staging].map((node) => assertNodeReady(lab, node)));
     return true;
   } catch {
     return false;

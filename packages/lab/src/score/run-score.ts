@@ -7,7 +7,7 @@ import { startLab } from '../start-lab.js';
 import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
 import { ReusableLab } from './reusable-lab.js';
-import { notTried, scoreFault } from './score-fault.js';
+import { notRunFaultOutcome, scoreFault } from './score-fault.js';
 import { scoreHealthy } from './score-healthy.js';
 
 export interface Score {
@@ -90,7 +90,7 @@ async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOp
     await using newLab = await startLab(lab);
     return await scoreFault(newLab, fault, options);
   } catch (error) {
-    return notTried(fault, error);
+    return notRunFaultOutcome(fault, error);
   }
 }
 
@@ -102,6 +102,6 @@ async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, opti
     return outcome;
   } catch (error) {
     await reusableLab.drop();
-    return notTried(fault, error);
+    return notRunFaultOutcome(fault, error);
   }
 }

@@ -27,7 +27,7 @@ const MISSED = {
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Returns the outcome of a fault case that could not be run. */
-export const notTried = (fault: FaultCase, error: unknown): FaultOutcome => ({
+export const notRunFaultOutcome = (fault: FaultCase, error: unknown): FaultOutcome => ({
   ...fault,
   ...MISSED,
   failed: messageOf(error),

@@ -5,7 +5,7 @@
  */
 import { styleOf } from 'aisbf-check/commands';
 import Table from 'cli-table3';
-import { caseName, type FaultOutcome, type HealthyOutcome, isQuiet, isRight } from './case.js';
+import { caseName, type FaultOutcome, type HealthyOutcome, isFaultCasePassed, isHealthyCasePassed } from './case.js';
 import type { Score } from './run-score.js';
 
 const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
@@ -17,7 +17,7 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   for (const outcome of faults) {
     const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame, seconds } = outcome;
     const falsePositives = falseBlame === 0 ? '0' : style.red(String(falseBlame));
-    const mark = isRight(outcome) ? style.green('✓') : style.red('✗');
+    const mark = isFaultCasePassed(outcome) ? style.green('✓') : style.red('✗');
     table.push([
       mark,
       id,
@@ -54,10 +54,10 @@ const alarmText = (outcome: HealthyOutcome): string => `  ✗ ${describeLab(outc
 const share = (count: number, total: number): string => `${count} of ${total}`;
 
 /** Counts the outcomes, in total and for each criterion. */
-export function totals({ faults, healthy }: Score) {
+export function scoreTotals({ faults, healthy }: Score) {
   return {
     faults: faults.length,
-    right: faults.filter(isRight).length,
+    right: faults.filter(isFaultCasePassed).length,
     inForce: faults.filter(({ inForce }) => inForce).length,
     detected: faults.filter(({ detected }) => detected).length,
     culprit: faults.filter(({ culprit }) => culprit).length,
@@ -65,7 +65,7 @@ export function totals({ faults, healthy }: Score) {
     fix: faults.filter(({ fix }) => fix).length,
     falseBlame: faults.reduce((sum, { falseBlame }) => sum + falseBlame, 0),
     healthy: healthy.length,
-    quiet: healthy.filter(isQuiet).length,
+    quiet: healthy.filter(isHealthyCasePassed).length,
     falseAlarms: healthy.reduce((sum, { falseAlarms }) => sum + falseAlarms.length, 0),
     notStarted: healthy.filter(({ failed }) => failed !== null).length,
   };
@@ -74,10 +74,10 @@ export function totals({ faults, healthy }: Score) {
 /** Formats the output of `aisbf-check score`: a table of the faults, each miss with what was found instead, and the totals. */
 export function scoreText(score: Score, color: boolean): string {
   const { faults, healthy } = score;
-  const sums = totals(score);
+  const sums = scoreTotals(score);
   const faultCount = sums.faults;
-  const misses = faults.filter((outcome) => !isRight(outcome)).map(missText);
-  const alarms = healthy.filter((outcome) => !isQuiet(outcome)).map(alarmText);
+  const misses = faults.filter((outcome) => !isFaultCasePassed(outcome)).map(missText);
+  const alarms = healthy.filter((outcome) => !isHealthyCasePassed(outcome)).map(alarmText);
   const lines: string[] = [];
   if (faultCount > 0) lines.push(faultTable(faults, color));
   if (misses.length > 0) lines.push('', 'Misses:', ...misses);

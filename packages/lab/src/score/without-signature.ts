@@ -1,5 +1,5 @@
 import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-check';
-import { type JudgedComponent, judgeComponent } from './judge-component.js';
+import { type JudgedComponent, scoreBlamedComponents } from './judge-component.js';
 import { readStoredFaults, type StoredFault } from './stored-faults.js';
 
 /**
@@ -24,7 +24,7 @@ const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
 
 /** Picks the findings that belong to this fault: those that name the right component, or all if none does. */
 function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault): readonly Finding[] {
-  const right = findings.filter((finding) => judgeComponent([finding], expected).named);
+  const right = findings.filter((finding) => scoreBlamedComponents([finding], expected).named);
   return right.length > 0 ? right : findings;
 }
 
@@ -32,7 +32,7 @@ function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault
  * Diagnoses stored faults without the rules that recognise them (their "signature"). The first pass learns which findings each rule
  * proposes, and which findings each fault causes. The second pass diagnoses each fault without its own rules, and then without any rule.
  */
-export async function* scoreWithoutSignature(folder: string): AsyncIterable<UnforeseenOutcome> {
+export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIterable<UnforeseenOutcome> {
   const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
   const findingIdsByFault = new Map<string, readonly string[]>();
   const nameOf = ({ id, place: target }: StoredFault): string => `${id}:${target}`;
@@ -59,7 +59,7 @@ export async function* scoreWithoutSignature(folder: string): AsyncIterable<Unfo
         place: target,
         without,
         rules: disabledRuleIds,
-        ...judgeComponent(findings, expected),
+        ...scoreBlamedComponents(findings, expected),
         found: findings.map(({ title }) => title),
       };
     }

@@ -21,7 +21,7 @@ function assertKnownIds(kind: string, wanted: readonly string[] | undefined, kno
  * A route is dropped if none of its identities remains.
  * @throws LabUsageError for an unknown id, or if no route remains
  */
-export function narrow(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
+export function narrowLabSpec(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
   // This skips the check for a remaining route below, because a user's cluster may have no routes at all.
   if (identities === undefined && routes === undefined) return spec;
   const ids = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { specFor } from '../start-lab.js';
+import { labSpecForOptions } from '../start-lab.js';
 import { labSpec } from './lab-spec.js';
 import { randomizeNames } from './randomize-names.js';
 
@@ -70,7 +70,7 @@ describe('a cluster with random names', () => {
 
 describe('a narrowed cluster', () => {
   it('keeps only the remaining identities and their routes', () => {
-    const { identities, routes } = specFor({ nodes: 2, identities: ['ops', 'alice'] });
+    const { identities, routes } = labSpecForOptions({ nodes: 2, identities: ['ops', 'alice'] });
     expect(identities.map(({ id }) => id)).toEqual(['ops', 'alice']);
     expect(routes.map(({ id }) => id)).not.toContain('bob-own');
     expect(new Set(routes.flatMap((route) => route.identities))).toEqual(new Set(['ops', 'alice']));
@@ -82,6 +82,6 @@ describe('a narrowed cluster', () => {
     [{ identities: ['probe'] }, /no route is left/],
     [{ identities: ['alice'], routes: ['bob-own'] }, /no route is left/],
   ])('rejects %o', (options, message) => {
-    expect(() => specFor(options)).toThrow(message);
+    expect(() => labSpecForOptions(options)).toThrow(message);
   });
 });

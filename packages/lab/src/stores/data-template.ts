@@ -7,7 +7,7 @@ import type { MysqlProgram } from './mysql-program.js';
  * Returns a freshly initialised MySQL data folder for labs to copy. It is cached beside the labs' folders, per user and server version.
  * It is built inside the lab's folder and then renamed, so that no other process sees it half finished.
  */
-export async function dataTemplate(program: MysqlProgram, labDir: string): Promise<string> {
+export async function mysqlDataTemplate(program: MysqlProgram, labDir: string): Promise<string> {
   const user = process.getuid?.() ?? 0;
   const cached = join(dirname(labDir), `aisbf-check-cache-${user}-${program.version.replaceAll(/[^\w.-]/g, '_')}`);
   if (isFolderOwnedBy(user, cached)) return cached;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
 import { startChild } from '../process/child.js';
-import type { Warden } from '../process/warden.js';
-import { copyTemplate, dataTemplate } from './data-template.js';
+import type { LabWatchdog } from '../process/warden.js';
+import { copyTemplate, mysqlDataTemplate } from './data-template.js';
 import { findMysqlProgram } from './mysql-program.js';
 import { queryAsRoot } from './mysql-root.js';
 import type { Row, SqlParameter } from './row.js';
@@ -43,7 +43,7 @@ const READY_TIMEOUT_MS = 30_000;
  * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
  * @throws with what to install if no server program is found, or with the server's last log lines
  */
-export async function startMariadb(warden: Warden, options: MariadbOptions): Promise<Mariadb> {
+export async function startMariadb(warden: LabWatchdog, options: MariadbOptions): Promise<Mariadb> {
   const { name } = options;
   const program = await findMysqlProgram(options.program);
   // The port stays reserved until the lab ends, so that the server can be restarted on it.
@@ -53,7 +53,7 @@ export async function startMariadb(warden: Warden, options: MariadbOptions): Pro
   const dataDir = join(folder, 'data');
   const socketPath = join(folder, 's.sock');
   await mkdir(join(folder, 'tmp'), { recursive: true });
-  await copyTemplate(await dataTemplate(program, warden.dir), dataDir);
+  await copyTemplate(await mysqlDataTemplate(program, warden.dir), dataDir);
 
   const { root, script, ping: isUp } = queryAsRoot(name, () => ({ socketPath }));
   const startServer = () =>

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
 import { startChild } from '../process/child.js';
-import type { Warden } from '../process/warden.js';
+import type { LabWatchdog } from '../process/warden.js';
 import { findBinary } from './find-binary.js';
 import { sendRedis } from './redis-commands.js';
 
@@ -39,7 +39,7 @@ const READY_TIMEOUT_MS = 15_000;
  * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
  * @throws with what to install if no server program is found, or with the server's last log lines
  */
-export async function startRedis(warden: Warden, options: RedisOptions): Promise<RedisServer> {
+export async function startRedis(warden: LabWatchdog, options: RedisOptions): Promise<RedisServer> {
   const { name } = options;
   const program = options.program ?? findBinary('redis-server') ?? findBinary('valkey-server');
   if (program === undefined) {

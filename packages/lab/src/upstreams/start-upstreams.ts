@@ -15,14 +15,14 @@ import {
 } from 'fake-aisbf/upstreams';
 import { request } from 'undici';
 import type { Endpoint } from '../net/endpoint.js';
-import { type Child, startChild } from '../process/child.js';
-import { fakeScript } from '../process/package-files.js';
-import type { Warden } from '../process/warden.js';
+import { type LabChildProcess, startChild } from '../process/child.js';
+import { fakeAisbfScriptPath } from '../process/package-files.js';
+import type { LabWatchdog } from '../process/warden.js';
 import { ProviderSettings } from './provider-settings.js';
 
 /** The fake AI providers that the nodes call. They run in one process, each on its own port. */
 export interface Upstreams {
-  readonly child: Child;
+  readonly child: LabChildProcess;
   endpoint(name: string): Endpoint;
   /** Makes a provider fail, hang or respond slowly, such as `behave('alpha', { kind: 'status', status: 500 })`. */
   behave(name: string, behaviour: Behaviour): Promise<void>;
@@ -57,12 +57,12 @@ const CONTROL_TIMEOUT_MS = 10_000;
  * Starts the process of the providers and waits until all their ports are open.
  * @param warden owns the lab's temporary folder, and stops the lab's processes at the end
  */
-export async function startUpstreams(warden: Warden, names: readonly string[]): Promise<StartedUpstreams> {
+export async function startUpstreams(warden: LabWatchdog, names: readonly string[]): Promise<StartedUpstreams> {
   const portsFile = join(warden.dir, 'upstreams.json');
   const child = await startChild({
     name: 'upstreams',
     command: process.execPath,
-    args: [fakeScript('upstreams/main.js'), portsFile, ...names],
+    args: [fakeAisbfScriptPath('upstreams/main.js'), portsFile, ...names],
     env: { PATH: process.env['PATH'] },
     warden,
     ready: async () => existsSync(portsFile),

@@ -15,7 +15,7 @@ export function upstreamNames(spec: LabSpec): readonly string[] {
 }
 
 /** Maps each provider's host name to the fake provider that this node should reach under it. */
-export function hostsOf(
+export function fakeProvidersByHostName(
   node: SpecNode,
   { spec, upstreams }: { readonly spec: LabSpec; readonly upstreams: Upstreams },
 ): Readonly<Record<string, Endpoint>> {

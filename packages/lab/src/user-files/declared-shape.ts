@@ -3,10 +3,10 @@ import { parseModel } from 'aisbf-check/runs';
 import { groupBy, intersection, uniq, uniqBy } from 'es-toolkit';
 import { LabUsageError } from '../errors.js';
 import type { RecordedListings } from '../reproduce/recorded-listings.js';
-import { clusterShape, providerOf, type RecordedShape } from '../reproduce/recorded-shape.js';
+import { createLabProvider, labShapeFromListings, type RecordedShape } from '../reproduce/recorded-shape.js';
 import { MAX_NODES } from '../spec/lab-spec.js';
 import type { SpecAutoselect, SpecProvider, SpecRotation } from '../spec/spec.js';
-import { type ModelCall, specCalls } from './spec-calls.js';
+import { type ModelCall, modelCallsInSpecs } from './spec-calls.js';
 
 // Designs a lab that imitates a user's cluster, so that the user's specs (test scenarios) can pass in it.
 // A route's model names a provider, a rotation (a weighted list of providers) or an autoselect (an AI model chooses among rotations).
@@ -105,11 +105,11 @@ function withOwnSelector(autoselect: SpecAutoselect, rotations: readonly SpecRot
  * Derives a lab from a user's cluster file: its nodes, identities and routes, and the models that only its specs name.
  * @throws LabUsageError if it has more nodes than a lab can have
  */
-export function declaredShape(declared: Cluster): RecordedShape {
+export function labShapeFromClusterFile(declared: Cluster): RecordedShape {
   if (declared.nodes.length > MAX_NODES) {
     throw new LabUsageError(`Failed to plan a lab of ${declared.nodes.length} nodes: the limit is ${MAX_NODES}. Please declare fewer.`);
   }
-  const calls = specCalls(declared.specs ?? []);
+  const calls = modelCallsInSpecs(declared.specs ?? []);
   const succeeding = calls.filter(({ model, shouldSucceed }) => shouldSucceed && parseModel(model) !== undefined);
   const routeOf = ({ model, identities }: ModelCall): Route => ({ id: model, model, identities, expect: { status: 200 } });
   const routes = [...declared.routes, ...succeeding.map(routeOf)];
@@ -121,7 +121,7 @@ export function declaredShape(declared: Cluster): RecordedShape {
     // A provider's first model becomes a member of rotations, so it must not be one for embeddings.
     routes: withAutoselect([...declared.routes, ...succeeding.filter(isChat).map(routeOf)]),
   };
-  const shape = clusterShape(cluster, listingsFor(succeeding, routes), parseModel);
+  const shape = labShapeFromListings(cluster, listingsFor(succeeding, routes), parseModel);
   const { spec } = shape;
   // A dashboard account that belongs to no declared user is the nodes' built-in account.
   const nodeAccount = declared.dashboards?.find((account) => !declared.identities.some(({ username }) => username === account.username));
@@ -133,7 +133,7 @@ export function declaredShape(declared: Cluster): RecordedShape {
       autoselects: spec.autoselects.map((autoselect) => withOwnSelector(autoselect, spec.rotations)),
       // `own` is a user's private provider.
       identities: spec.identities.map(({ own, ...identity }) =>
-        own === undefined ? identity : { ...identity, own: providerOf(own.id, PROVIDER_TYPE, own.model) },
+        own === undefined ? identity : { ...identity, own: createLabProvider(own.id, PROVIDER_TYPE, own.model) },
       ),
       // The routes that were added above only served to create providers and rotations.
       routes: uniqBy(spec.routes, ({ id }) => id).filter(({ id }) => declared.routes.some((route) => route.id === id)),

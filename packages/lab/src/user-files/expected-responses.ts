@@ -4,7 +4,7 @@ import { maxBy } from 'es-toolkit';
 import { set } from 'es-toolkit/compat';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
 import { type JsonValue, type Matcher, textMatching, valueMatching, valueOfSchema } from './samples.js';
-import { type Assertion, type ModelCall, specCalls } from './spec-calls.js';
+import { type Assertion, type ModelCall, modelCallsInSpecs } from './spec-calls.js';
 
 // A user's specs (test scenarios) assert things about responses. This file derives rules that make the fake providers satisfy them.
 
@@ -51,7 +51,7 @@ function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[]
 
 /** Builds a script for the fake providers that returns what the specs and routes expect, wherever an expectation implies a response. */
 export function expectedResponses({ specs = [], routes }: Cluster): readonly ScriptRule[] {
-  const specRules = specCalls(specs)
+  const specRules = modelCallsInSpecs(specs)
     .filter(({ shouldSucceed }) => shouldSucceed)
     .flatMap(rulesFor);
   const routeRules = routes.flatMap(({ expect: { prompt, content } }) => {

@@ -12,7 +12,7 @@ import type { Lab } from '../lab.js';
 // Rewrites a user's cluster file so that it points at the lab. The user's specs (test scenarios) and custom checks can then run there.
 
 /** A user's cluster file, loaded without its secrets. */
-export interface UserFile extends ClusterWithoutSecrets {
+export interface UserClusterFile extends ClusterWithoutSecrets {
   readonly path: string;
 }
 
@@ -42,7 +42,7 @@ function absoluteEntry(entry: unknown, folder: string): unknown {
 }
 
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
-function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string {
+function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
   const { specs, ...keys } = writtenSchema.parse(written);
   const { identities, allow, convergence } = lab.internals.cluster.current();
   return stringify({
@@ -65,7 +65,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string 
  * to the files that inline specs may refer to.
  * @returns its path
  */
-export async function writeLabClusterFile(lab: Lab, userFile: UserFile): Promise<string> {
+export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
   const labFolder = lab.internals.warden.dir;
   const folder = await mkdtemp(join(labFolder, 'cluster-'));

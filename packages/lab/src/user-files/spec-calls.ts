@@ -37,7 +37,7 @@ function expectsFailure(assertion: Assertion): boolean {
 }
 
 /** Returns the spec steps that name a model: chats, and requests whose body has `model`. Names with a variable are skipped, as they are not known yet. */
-export function specCalls(specs: readonly Spec[]): readonly ModelCall[] {
+export function modelCallsInSpecs(specs: readonly Spec[]): readonly ModelCall[] {
   return specs.flatMap((spec) =>
     spec.steps.flatMap((step): readonly ModelCall[] => {
       const request = modelRequestSchema.safeParse(bodyOf(step)).data;

@@ -1,6 +1,6 @@
 import type { Cluster } from 'aisbf-check';
 import type { LabOptions } from '../lab-options.js';
-import { declaredShape } from './declared-shape.js';
+import { labShapeFromClusterFile } from './declared-shape.js';
 import { expectedResponses } from './expected-responses.js';
 
 export interface PlannedLab {
@@ -12,7 +12,7 @@ export interface PlannedLab {
 /** Plans a lab that imitates a user's cluster, so that the user's routes and specs (test scenarios) can pass there. */
 export function planLabFor(cluster: Cluster): PlannedLab {
   // `spec` describes the lab's nodes, users and providers. `undeclared` marks what the lab needs but the user's file does not name.
-  const { spec, undeclared, upstreamHeader, madeUp } = declaredShape(cluster);
+  const { spec, undeclared, upstreamHeader, madeUp } = labShapeFromClusterFile(cluster);
   const providerScript = expectedResponses(cluster);
   return { options: { shape: { spec, undeclared }, upstreamHeader, script: providerScript }, madeUp };
 }

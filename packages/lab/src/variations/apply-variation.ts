@@ -1,5 +1,5 @@
 import { LabNotStarted } from '../errors.js';
-import { type Drawn, drawFromRanges, drawnValue } from '../faults/ranges.js';
+import { type DrawnParameters, drawFromRanges, drawnValue } from '../faults/ranges.js';
 import { mapRecordValues } from '../faults/setup-edits.js';
 import type { Lab } from '../lab.js';
 import { seededRandom } from '../spec/seeded-random.js';
@@ -7,7 +7,7 @@ import { failingRoutes } from './proofs/application.js';
 import type { Variation, VariationContext } from './variation.js';
 
 /** Chooses a whole number from each of a variation's ranges. Without a seed it takes the geometric mean of the range. */
-export function drawVariationValues({ ranges = {} }: Variation, seed?: number): Drawn {
+export function drawVariationValues({ ranges = {} }: Variation, seed?: number): DrawnParameters {
   const random = seed === undefined ? undefined : seededRandom(seed);
   return mapRecordValues(drawFromRanges(ranges, random), Math.round);
 }

@@ -1,4 +1,4 @@
-import type { Ranges } from '../faults/ranges.js';
+import type { FaultParameterRanges } from '../faults/ranges.js';
 import type { Lab, Proof } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import type { ProgramName } from './programs.js';
@@ -50,7 +50,7 @@ export interface Variation {
   /** True if the result depends on timing or chance. CI gates do not sample such variations. */
   readonly unsteady?: true;
   /** Ranges of numbers by name, such as `{ delayMs: [30, 150] }`. The lab chooses one value from each. */
-  readonly ranges?: Ranges;
+  readonly ranges?: FaultParameterRanges;
   /** The id of the one warning that the diagnosis must give. By default it must report nothing. */
   readonly says?: string;
   /** The id of a warning that the diagnosis may give. Use it instead of `says` if the warning depends on chance or on the chosen values. */

@@ -13,10 +13,10 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
 const toMinute = (isoTime: string): string => isoTime.slice(0, 16).replace('T', ' ');
 
 /** Returns an alert's title, such as `New in shop: n3 does not use the shared database`. */
-export const titleOf = ({ kind, cluster, title }: Alert): string => `${TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
+export const alertTitle = ({ kind, cluster, title }: Alert): string => `${TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
 
 /** Returns the lines below an alert's title. */
-export function detailsOf({ severity, since, runs, clusters = [], changed = [], firstCheck, next }: Alert): readonly string[] {
+export function alertDetailLines({ severity, since, runs, clusters = [], changed = [], firstCheck, next }: Alert): readonly string[] {
   return [
     `${severity}, since ${toMinute(since)} UTC, in ${plural(runs, 'run')}`,
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Episode } from '../history/episodes.js';
+import type { FindingEpisode } from '../history/episodes.js';
 import { dueAlerts } from './due-alerts.js';
 import type { SentAlert } from './sent-alert.js';
 
 const at = (day: number): string => `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`;
-const episode: Episode = {
+const episode: FindingEpisode = {
   ...{
     fingerprint: 'n3',
     title: 'n3 has no database',
@@ -18,7 +18,7 @@ const episode: Episode = {
   },
 };
 const sent = (kind: SentAlert['kind'], day = 1): readonly SentAlert[] => [{ fingerprint: 'n3', kind, severity: 'error', at: at(day) }];
-const due = (episodes: readonly Episode[], told: readonly SentAlert[], day = 2) =>
+const due = (episodes: readonly FindingEpisode[], told: readonly SentAlert[], day = 2) =>
   dueAlerts('shop', episodes, told, { now: new Date(at(day)), remindAfterHours: 72, findings: new Map() }).map(({ kind }) => kind);
 
 describe('a channel', () => {

@@ -1,12 +1,12 @@
 import { type Finding, severityRank } from 'aisbf-check';
 import { changeLines } from 'aisbf-check/commands';
 import { uniqBy } from 'es-toolkit';
-import type { Episode } from '../history/episodes.js';
+import type { FindingEpisode } from '../history/episodes.js';
 import type { Alert, AlertKind } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
 /** The period during which a finding lasts, in one cluster or across a fleet of clusters. Alerts report its start, changes and end. */
-export interface AlertEpisode extends Episode {
+export interface AlertEpisode extends FindingEpisode {
   /** For a fleet: the time at which each cluster was first affected, in ISO 8601. */
   readonly starts?: readonly string[];
 }

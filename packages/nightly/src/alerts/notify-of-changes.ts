@@ -1,17 +1,17 @@
 import { type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
 import { Redactor, secretsOf } from 'aisbf-check/runs';
-import { episodesOf } from '../history/episodes.js';
-import type { RunSubject } from '../history/series.js';
+import { trackFindingEpisodes } from '../history/episodes.js';
+import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
-import { type DueFor, sendThroughAll } from './send-through-all.js';
+import { type DueFor, sendAlertsToAllChannels } from './send-through-all.js';
 
 /** The latest run of a cluster. */
 export interface LatestRun {
   readonly cluster: Cluster;
   /** The cluster's name and addresses and the run's filter, by which the history finds comparable runs. */
-  readonly subject: RunSubject;
+  readonly subject: ClusterAndFilter;
   readonly found: readonly Finding[];
   /** Warnings send messages only if they fail the run. */
   readonly failOn: 'error' | 'warning';
@@ -36,10 +36,10 @@ export async function notifyOfChanges({ cluster, subject, found, failOn }: Lates
     return formerlyWaivedId !== undefined && unwaivedIds.has(formerlyWaivedId);
   };
   // An episode is one continuous occurrence of a finding.
-  const episodes = episodesOf(store.runs(name, ALL_TIME))
+  const episodes = trackFindingEpisodes(store.runs(name, ALL_TIME))
     .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
     .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
   const { remindAfterHours } = notify;
   const dueFor: DueFor = (sent) => dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings });
-  await sendThroughAll({ name, notify, redactor: new Redactor(secretsOf(cluster)) }, dueFor, store, io);
+  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(secretsOf(cluster)) }, dueFor, store, io);
 }

@@ -2,7 +2,7 @@ import type { Cluster } from 'aisbf-check';
 import { type Io, plural, terminalText } from 'aisbf-check/commands';
 import { type Redactor, startTimeLimit } from 'aisbf-check/runs';
 import type { HistoryStore } from '../history/store.js';
-import { channelsOf } from './channels/registry.js';
+import { configuredChannels } from './channels/registry.js';
 import { deliver } from './deliver.js';
 import { type DueFor, openOutbox } from './outbox.js';
 
@@ -17,7 +17,7 @@ export interface NotifyTarget {
 }
 
 /** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
-export async function sendThroughAll(
+export async function sendAlertsToAllChannels(
   { name, notify, redactor }: NotifyTarget,
   dueFor: DueFor,
   store: HistoryStore,
@@ -25,7 +25,7 @@ export async function sendThroughAll(
   limit = startTimeLimit(),
 ): Promise<void> {
   const at = io.now().toISOString();
-  const deliveries = channelsOf(notify).map(async (channel) => {
+  const deliveries = configuredChannels(notify).map(async (channel) => {
     const outbox = openOutbox(store, { series: name, channel: channel.name, at }, dueFor);
     const { sent, failures } = await deliver(outbox, channel, { env: io.env, limit, redactor });
     for (const failure of failures) io.stderr.write(terminalText(`${failure}\n`));

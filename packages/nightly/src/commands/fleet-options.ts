@@ -2,11 +2,11 @@ import type { Allowance } from 'aisbf-check';
 import type { UploadOptions } from './upload-option.js';
 
 /** The report formats that `fleet` can write in addition to its table. */
-export const FORMATS = ['html', 'json'] as const;
+export const FLEET_REPORT_FORMATS = ['html', 'json'] as const;
 
 /** A report file to write. */
 export interface FleetReport {
-  readonly format: (typeof FORMATS)[number];
+  readonly format: (typeof FLEET_REPORT_FORMATS)[number];
   readonly file: string;
 }
 

@@ -7,13 +7,13 @@ import type { ClusterOutcome } from '../fleet/cluster-outcome.js';
 import { fleetDocument } from '../fleet/fleet-document.js';
 import { fleetPage } from '../fleet/fleet-page.js';
 import { fleetText } from '../fleet/fleet-text.js';
-import { fromRecords } from '../fleet/from-records.js';
+import { evaluateLatestRecords } from '../fleet/from-records.js';
 import { type Fleet, loadFleet } from '../fleet/load-fleet.js';
 import { type FleetRun, notifyOfCauses } from '../fleet/notify-of-causes.js';
 import { runFleet } from '../fleet/run-fleet.js';
 import { backfillAddresses } from '../history/backfill-addresses.js';
 import { HistoryStore } from '../history/store.js';
-import { downloadLatest } from '../storage/download-records.js';
+import { downloadLatestRecords } from '../storage/download-records.js';
 import { openBucket, type S3Bucket } from '../storage/s3-bucket.js';
 import { parseS3Location } from '../storage/s3-location.js';
 import { uploadRecords } from '../storage/upload-records.js';
@@ -52,7 +52,7 @@ async function folderOf(from: string, io: Io): Promise<string> {
   using bucket = await openBucket(location, 'fleet --from', io.env);
   const folder = join(DOWNLOADS_FOLDER, location.bucket, location.prefix);
   try {
-    await downloadLatest(bucket, resolve(io.cwd, folder));
+    await downloadLatestRecords(bucket, resolve(io.cwd, folder));
   } catch (cause) {
     throw new UsageError(`Failed to read ${from}: ${causeAndAdvice(cause, 'check the bucket and the AWS variables')}.`, {
       cause,
@@ -63,7 +63,7 @@ async function folderOf(from: string, io: Io): Promise<string> {
 
 /** Returns the result of each cluster, from stored records (`--from`) or else from a new run. */
 async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: Io): Promise<readonly ClusterOutcome[]> {
-  if (options.from !== undefined) return fromRecords(await folderOf(options.from, io), fleet?.members, options.failOn, io);
+  if (options.from !== undefined) return evaluateLatestRecords(await folderOf(options.from, io), fleet?.members, options.failOn, io);
   if (fleet === undefined)
     throw new UsageError(
       'Failed to find the clusters: no fleet file is named. Please name one, or a folder with run records (--from FOLDER).',

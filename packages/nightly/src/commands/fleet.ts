@@ -1,6 +1,6 @@
 import { allowances, type CommandKit, list, parseDuration, proxyOption } from 'aisbf-check/commands';
 import type { Command } from 'commander';
-import { type FleetOptions, type FleetReport, FORMATS } from './fleet-options.js';
+import { FLEET_REPORT_FORMATS, type FleetOptions, type FleetReport } from './fleet-options.js';
 import { uploadOption } from './upload-option.js';
 
 /** The default number of clusters that run at once. Runs mostly wait for responses, but evaluating them is CPU-bound. */
@@ -18,8 +18,9 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
     ...before,
     ...list(text).map((word): FleetReport => {
       const [name, file = `reports/fleet.${name}`] = word.split('=');
-      const format = FORMATS.find((one) => one === name);
-      if (format === undefined) throw new InvalidArgumentError(`There is no format '${name}'; choose from ${FORMATS.join(', ')}.`);
+      const format = FLEET_REPORT_FORMATS.find((one) => one === name);
+      if (format === undefined)
+        throw new InvalidArgumentError(`There is no format '${name}'; choose from ${FLEET_REPORT_FORMATS.join(', ')}.`);
       return { format, file };
     }),
   ];

@@ -4,7 +4,7 @@ import { type Io, plural, terminalText, UsageError } from 'aisbf-check/commands'
 import { daysBefore } from '../history/days.js';
 import { historyOf } from '../history/history.js';
 import { historyText } from '../history/history-text.js';
-import { mainSeries } from '../history/main-series.js';
+import { chooseDefaultSeries } from '../history/main-series.js';
 import { newRecordsIn } from '../history/new-records.js';
 import { HistoryStore } from '../history/store.js';
 
@@ -42,7 +42,7 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   const cutoff = daysBefore(io.now(), since);
   // A series is the runs of one cluster with the same filter.
   const allSeries = store.series(cutoff);
-  const id = clusterName ?? (await mainSeries(store, allSeries, io))?.id;
+  const id = clusterName ?? (await chooseDefaultSeries(store, allSeries, io))?.id;
   const seriesHistory = id === undefined ? undefined : historyOf(store, id, cutoff);
   if (seriesHistory === undefined) {
     const whose = clusterName === undefined ? '' : ` of ${clusterName}`;

@@ -8,8 +8,8 @@ import { addRecords } from '../history/add-records.js';
 import { daysBefore } from '../history/days.js';
 import { isFlaky } from '../history/flakiness.js';
 import { historySection } from '../history/history-section.js';
-import { CLUSTER_PAGE, pageOfRun } from '../history/page-of-run.js';
-import { subjectOfRun } from '../history/series.js';
+import { CLUSTER_PAGE, htmlReportPathFor } from '../history/page-of-run.js';
+import { clusterAndFilterOf } from '../history/series.js';
 import { HistoryStore } from '../history/store.js';
 import { openBucket } from '../storage/s3-bucket.js';
 import { uploadRecords } from '../storage/upload-records.js';
@@ -48,7 +48,7 @@ async function addToHistory({ record, checks, result }: FinishedRun, options: Ru
   // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
   await addRecords(store, dirname(record), await checksHere(options.cluster, io));
   const since = daysBefore(io.now(), HISTORY_DAYS);
-  const { id } = store.seriesOf(subjectOfRun(result.view.record, checks));
+  const { id } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
   const flaky = store.failedCases(id, since).filter(isFlaky);
   return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
 }
@@ -67,7 +67,7 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
   // `--plan` only lists the probes, so there is no record.
   const record = options.plan ? undefined : recordPath(options.record, cluster, io);
   const htmlReportPath =
-    record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
+    record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => htmlReportPathFor(subject, historyFile(record)), CLUSTER_PAGE);
   const runOptions = withHtmlReport(options, htmlReportPath);
   let found: readonly Finding[] | undefined;
   // The callback receives the finished run, and returns extra sections for the HTML report.

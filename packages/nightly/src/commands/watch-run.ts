@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
 import { type ClusterState, changesBetween, clusterStateOf, headlineOf, renderGrid, select, updatedState } from 'aisbf-check/runs';
-import { budgetLeft, isUsedUp, NOTHING_SPENT, sumOf } from '../watch/budget-left.js';
-import { screenOf } from '../watch/screen.js';
+import { addRunToSpent, budgetLeft, isUsedUp, NOTHING_SPENT } from '../watch/budget-left.js';
+import { createWatchScreen } from '../watch/screen.js';
 import { clockTime, WatchLog } from '../watch/watch-log.js';
 import type { WatchOptions } from './watch-options.js';
 
@@ -51,7 +51,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   const endsAt = options.for === undefined ? Number.POSITIVE_INFINITY : nextRunAt + options.for;
   using interrupt = onInterrupt(io.stderr);
   const { signal } = interrupt;
-  const screen = screenOf(io);
+  const screen = createWatchScreen(io);
   const log = new WatchLog(screen.say, io.now);
   let last: FinishedRun | undefined;
   let spent = NOTHING_SPENT;
@@ -76,7 +76,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       now: io.now(),
     });
     interrupt.reportLeftovers();
-    spent = sumOf(spent, result.view.record.ended?.spent ?? NOTHING_SPENT);
+    spent = addRunToSpent(spent, result.view.record.ended?.spent ?? NOTHING_SPENT);
     runs += 1;
     // An interrupted run is incomplete, so it cannot show what changed.
     if (signal.aborted && last !== undefined) {

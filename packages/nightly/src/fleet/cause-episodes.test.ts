@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { dueAlerts } from '../alerts/due-alerts.js';
-import type { Episode } from '../history/episodes.js';
-import { type ClusterEpisodes, causeEpisodesOf } from './cause-episodes.js';
+import type { FindingEpisode } from '../history/episodes.js';
+import { type ClusterEpisodes, mergeEpisodesByCause } from './cause-episodes.js';
 
 const night = (day: number): string => `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`;
 
 /** The episode of a node that is down from one night until another. */
 const down = (cluster: string, from: number, until: number | null = null): ClusterEpisodes => {
-  const episode: Episode = {
+  const episode: FindingEpisode = {
     ...{ fingerprint: `node-unreachable: node ${cluster}-1`, title: `${cluster}-1 does not respond`, severity: 'error' },
     ...{ from: night(from), seen: night(from), until: until === null ? null : night(until), runs: 1, before: 0, isWaived: false },
   };
@@ -17,7 +17,11 @@ const down = (cluster: string, from: number, until: number | null = null): Clust
 const told = (fleet: readonly ClusterEpisodes[], last?: { readonly kind: 'new' | 'resolved'; readonly day: number }) => {
   const sent =
     last === undefined ? [] : [{ fingerprint: 'node-unreachable: node', kind: last.kind, severity: 'error', at: night(last.day) } as const];
-  const due = dueAlerts('fleet', causeEpisodesOf(fleet), sent, { now: new Date(night(9)), remindAfterHours: 999, findings: new Map() });
+  const due = dueAlerts('fleet', mergeEpisodesByCause(fleet), sent, {
+    now: new Date(night(9)),
+    remindAfterHours: 999,
+    findings: new Map(),
+  });
   return due.map(({ kind, title }) => `${kind}: ${title}`);
 };
 

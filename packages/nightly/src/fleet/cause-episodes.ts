@@ -1,8 +1,8 @@
 import { severityRank } from 'aisbf-check';
 import { groupBy, maxBy, uniqBy } from 'es-toolkit';
 import type { AlertEpisode } from '../alerts/due-alerts.js';
-import type { Episode } from '../history/episodes.js';
-import { causeKey, nodesIn } from './cause-key.js';
+import type { FindingEpisode } from '../history/episodes.js';
+import { causeKey, nodesInFingerprint } from './cause-key.js';
 import { sharedTitle } from './shared-title.js';
 
 // A fleet is a group of clusters. A "cause" is a finding that is the same in several of them, apart from the names of nodes.
@@ -10,7 +10,7 @@ import { sharedTitle } from './shared-title.js';
 /** The episodes of one cluster, latest first. An episode is one continuous occurrence of a finding. */
 export interface ClusterEpisodes {
   readonly cluster: string;
-  readonly episodes: readonly Episode[];
+  readonly episodes: readonly FindingEpisode[];
 }
 
 /** The episode of a cause across a fleet, from its start in the first cluster until its end in the last. */
@@ -19,7 +19,7 @@ export interface CauseEpisode extends AlertEpisode {
   readonly clusters: readonly string[];
 }
 
-interface ClusterEpisode extends Episode {
+interface ClusterEpisode extends FindingEpisode {
   readonly cluster: string;
 }
 
@@ -34,7 +34,7 @@ function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisod
   const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? all;
   const endTimes = all.map(({ until }) => until).filter((until) => until !== null);
   const clusters = relevant.map(({ cluster }) => cluster);
-  const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesIn(episode.fingerprint) })));
+  const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesInFingerprint(episode.fingerprint) })));
   return {
     fingerprint: key,
     title: `${title} (${clusters.length === 1 ? clusters[0] : `${clusters.length} clusters`})`,
@@ -53,7 +53,7 @@ function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisod
 }
 
 /** Merges the clusters' episodes by cause. A cause is resolved only when it is resolved in every cluster, including those that could not be run. */
-export function causeEpisodesOf(fleet: readonly ClusterEpisodes[]): readonly CauseEpisode[] {
+export function mergeEpisodesByCause(fleet: readonly ClusterEpisodes[]): readonly CauseEpisode[] {
   const latestEpisodes = fleet.flatMap(({ cluster, episodes }) =>
     uniqBy(episodes, ({ fingerprint }) => fingerprint).map((episode): ClusterEpisode => ({ ...episode, cluster })),
   );

@@ -15,7 +15,7 @@ const suspectsIn = (fingerprint: string): readonly string[] =>
   fingerprint.slice(`${findingIn(fingerprint)}: `.length).split(SUSPECT_SEPARATOR);
 
 /** Returns the names of the nodes among the suspects of a fingerprint. */
-export const nodesIn = (fingerprint: string): readonly string[] =>
+export const nodesInFingerprint = (fingerprint: string): readonly string[] =>
   suspectsIn(fingerprint)
     .filter((suspect) => suspect.startsWith(NODE_PREFIX))
     .map((suspect) => suspect.slice(NODE_PREFIX.length));

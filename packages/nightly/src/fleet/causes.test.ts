@@ -1,6 +1,6 @@
 import type { Document, Finding } from 'aisbf-check';
 import { describe, expect, it } from 'vitest';
-import { causesOf } from './causes.js';
+import { groupFindingsByCause } from './causes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 
 type Suspects = Finding['culprits'];
@@ -36,7 +36,7 @@ function outcome(cluster: string, findings: readonly Finding[], region = 'eu', h
 }
 
 const brief = (outcomes: readonly ClusterOutcome[]): readonly string[] =>
-  causesOf(outcomes).map(({ title, clusters }) => `${title}: ${clusters.map(({ cluster }) => cluster).join(' ')}`);
+  groupFindingsByCause(outcomes).map(({ title, clusters }) => `${title}: ${clusters.map(({ cluster }) => cluster).join(' ')}`);
 
 describe('one cause in many clusters', () => {
   it('is grouped, whatever the nodes are called and however many are affected', () => {
@@ -57,7 +57,10 @@ describe('one cause in many clusters', () => {
 
   it('is waived per cluster, and sorted last if it is waived in all', () => {
     const waived = { reason: 'known', expires: '2027-01-01' };
-    const [first, last] = causesOf([outcome('a', [down('n1', { waived }), providerDown('beta')]), outcome('b', [down('n1', { waived })])]);
+    const [first, last] = groupFindingsByCause([
+      outcome('a', [down('n1', { waived }), providerDown('beta')]),
+      outcome('b', [down('n1', { waived })]),
+    ]);
     expect([first?.finding, last?.clusters]).toEqual([
       'provider-down',
       [expect.objectContaining({ isWaived: true }), expect.objectContaining({ isWaived: true })],
@@ -72,7 +75,7 @@ describe('the label that a cause correlates with', () => {
     Array.from({ length: count }, (_, at) => outcome(`${region}-well-${at}`, [], region, hasResult));
 
   it('is named with its counts', () => {
-    const [cause] = causesOf([...failing(3, 'eu'), ...healthy(9, 'us')]);
+    const [cause] = groupFindingsByCause([...failing(3, 'eu'), ...healthy(9, 'us')]);
     expect(cause).toMatchObject({
       evaluated: 12,
       correlations: [{ labels: ['region eu'], inside: { affected: 3, of: 3 }, outside: { affected: 0, of: 9 } }],
@@ -80,12 +83,12 @@ describe('the label that a cause correlates with', () => {
   });
 
   it('is absent if the cause is in every cluster, or in only one', () => {
-    expect(causesOf([...failing(3, 'eu'), ...failing(3, 'us')])[0]?.correlations).toEqual([]);
-    expect(causesOf([...failing(1, 'eu'), ...healthy(5, 'eu'), ...healthy(6, 'us')])[0]?.correlations).toEqual([]);
+    expect(groupFindingsByCause([...failing(3, 'eu'), ...failing(3, 'us')])[0]?.correlations).toEqual([]);
+    expect(groupFindingsByCause([...failing(1, 'eu'), ...healthy(5, 'eu'), ...healthy(6, 'us')])[0]?.correlations).toEqual([]);
   });
 
   it('ignores clusters whose checks could not detect the cause', () => {
-    const [cause] = causesOf([...failing(3, 'eu'), ...healthy(9, 'us', false)]);
+    const [cause] = groupFindingsByCause([...failing(3, 'eu'), ...healthy(9, 'us', false)]);
     expect(cause).toMatchObject({ evaluated: 3, correlations: [] });
   });
 });

@@ -58,7 +58,7 @@ function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readon
 export const isWaived = ({ clusters }: FleetCause): boolean => clusters.every((one) => one.isWaived);
 
 /** Groups the findings of all clusters by cause. Causes are sorted by severity, then by the number of clusters, with waived ones last. */
-export function causesOf(outcomes: readonly ClusterOutcome[]): readonly FleetCause[] {
+export function groupFindingsByCause(outcomes: readonly ClusterOutcome[]): readonly FleetCause[] {
   const found = outcomes.flatMap(({ cluster, run }) =>
     (run?.document.findings ?? []).map((finding): ClusterFinding => ({ cluster, finding })),
   );

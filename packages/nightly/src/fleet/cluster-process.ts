@@ -1,7 +1,7 @@
 import { runChecks, subjectOf } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
 import { plannedTimeout, select } from 'aisbf-check/runs';
-import { summaryOf } from '../history/run-summary.js';
+import { summariseRun } from '../history/run-summary.js';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
 // This program runs one cluster of a fleet. A separate process isolates crashes, and keeps the evaluation of other clusters from distorting its timings.
@@ -31,7 +31,7 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
   const { document, view } = assessment;
   // The run detects which AISBF release the nodes have, and stores it under `decided`.
   const release = view.record.decided?.release;
-  return { run: { document, summary: summaryOf(assessment, checks), release } };
+  return { run: { document, summary: summariseRun(assessment, checks), release } };
 }
 
 // A signal can reach the whole process group. This process never exits on one: it ends the run early and removes its test data.

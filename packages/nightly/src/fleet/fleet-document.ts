@@ -1,4 +1,4 @@
-import { causesOf } from './causes.js';
+import { groupFindingsByCause } from './causes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
@@ -26,7 +26,7 @@ function overallVerdict(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdi
 export function fleetDocument(fleet: string, outcomes: readonly ClusterOutcome[]): FleetDocument {
   // The numeric comparison sorts eu-2 before eu-10.
   const sorted = outcomes.toSorted((a, b) => a.cluster.localeCompare(b.cluster, 'en', { numeric: true }));
-  const causes = causesOf(sorted);
+  const causes = groupFindingsByCause(sorted);
   const rows = sorted.map((outcome) => rowOf(outcome, causes));
   const verdictRank = ({ verdict }: ClusterRow): number => VERDICTS.indexOf(verdict);
   // Causes are sorted by severity, so a lower index is worse.

@@ -2,13 +2,13 @@ import { resolve } from 'node:path';
 import { assess } from 'aisbf-check';
 import { type Io, messageOf, shortPath, UsageError } from 'aisbf-check/commands';
 import { checksHere, readNamedRecord } from 'aisbf-check/runs';
-import { summaryOf } from '../history/run-summary.js';
+import { summariseRun } from '../history/run-summary.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
-import type { Member } from './load-fleet.js';
+import type { FleetMember } from './load-fleet.js';
 
 /** A cluster from the fleet file, or one of which only the name is known, from its run records (the files in which runs are saved). */
-type KnownCluster = Pick<Member, 'name' | 'labels'> & Partial<Pick<Member, 'file' | 'addresses'>>;
+type KnownCluster = Pick<FleetMember, 'name' | 'labels'> & Partial<Pick<FleetMember, 'file' | 'addresses'>>;
 
 /** Evaluates the latest of a cluster's runs. Any error becomes the cluster's `failure`. */
 async function outcomeOf(
@@ -30,7 +30,7 @@ async function outcomeOf(
     return {
       cluster,
       labels: { ...(release === undefined ? {} : { release }), environment, ...labels },
-      run: { document: assessment.document, summary: summaryOf(assessment, checks), release },
+      run: { document: assessment.document, summary: summariseRun(assessment, checks), release },
     };
   } catch (error) {
     return { cluster, labels, failure: messageOf(error) };
@@ -43,7 +43,7 @@ async function outcomeOf(
  * @param members the clusters of the fleet file; the default is every cluster that has a record
  * @throws {UsageError} if the folder is unreadable or there is no cluster
  */
-export async function fromRecords(
+export async function evaluateLatestRecords(
   folder: string,
   members: readonly KnownCluster[] | undefined,
   failOn: 'error' | 'warning',

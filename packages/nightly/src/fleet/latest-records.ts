@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readRecord } from 'aisbf-check';
 import { addressesOf, readStart } from 'aisbf-check/runs';
 import { groupBy, orderBy } from 'es-toolkit';
-import { isLocal } from '../history/is-local.js';
+import { areAllAddressesLocal } from '../history/is-local.js';
 
 /** The facts from the first line of a run record, the file in which a run is saved. */
 export interface StoredRun {
@@ -51,7 +51,7 @@ const overlap = (left: readonly string[], right: readonly string[]): boolean => 
 function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[]): readonly StoredRun[] {
   const matching = runs.filter((run) => overlap(run.addresses, addresses));
   if (matching.length > 0) return matching;
-  const remote = runs.filter((run) => !isLocal(run.addresses));
+  const remote = runs.filter((run) => !areAllAddressesLocal(run.addresses));
   if (remote.length > 0 || addresses.length > 0) return remote;
   const oldestAddresses = runs.at(-1)?.addresses ?? [];
   return runs.filter((run) => overlap(run.addresses, oldestAddresses));

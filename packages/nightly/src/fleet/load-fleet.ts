@@ -7,7 +7,7 @@ import { globSync } from 'tinyglobby';
 import { type FleetFile, fleetFileSchema } from './fleet-file-schema.js';
 
 /** One cluster of a fleet (a group of clusters that are checked together). */
-export interface Member {
+export interface FleetMember {
   readonly name: string;
   /** The path of its cluster file, as the user would type it. Absent if the cluster is known only from its run records. */
   readonly file?: string;
@@ -23,7 +23,7 @@ export interface Member {
 /** A fleet file with the clusters that it names. */
 export interface Fleet {
   readonly name: string;
-  readonly members: readonly Member[];
+  readonly members: readonly FleetMember[];
   readonly notify?: Cluster['notify'] | undefined;
 }
 
@@ -58,7 +58,7 @@ function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
 }
 
 /** Loads one cluster. An invalid cluster file fails only that cluster, and the others still run. */
-async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promise<Member> {
+async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promise<FleetMember> {
   if (file === undefined) return { name: name ?? '', labels };
   const base = { file, allow };
   try {
@@ -78,7 +78,7 @@ async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promi
 /** Names are compared in the form that they have in file names, because each cluster needs its own record files. */
 const toFileName = (name: string): string => name.replace(/[^A-Za-z0-9._-]+/g, '-');
 
-function requireUniqueNames(path: string, members: readonly Member[]): void {
+function requireUniqueNames(path: string, members: readonly FleetMember[]): void {
   const duplicates = Object.values(groupBy(members, ({ name }) => toFileName(name))).find((equal) => equal.length > 1);
   if (duplicates === undefined) return;
   const files = duplicates.map(({ file }) => file ?? 'an entry without a file').join(' and ');

@@ -1,10 +1,10 @@
 import type { Io } from 'aisbf-check/commands';
 import { notifySecrets, Redactor } from 'aisbf-check/runs';
 import { dueAlerts } from '../alerts/due-alerts.js';
-import { type DueFor, sendThroughAll } from '../alerts/send-through-all.js';
-import { episodesOf } from '../history/episodes.js';
+import { type DueFor, sendAlertsToAllChannels } from '../alerts/send-through-all.js';
+import { trackFindingEpisodes } from '../history/episodes.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
-import { causeEpisodesOf } from './cause-episodes.js';
+import { mergeEpisodesByCause } from './cause-episodes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import type { FleetDocument } from './fleet-document-schema.js';
 import type { Fleet } from './load-fleet.js';
@@ -33,9 +33,9 @@ export async function notifyOfCauses(
   const clusters = members.map(({ name: cluster, addresses = [] }) => {
     const { id } = store.seriesOf(subjects.get(cluster) ?? { name: cluster, addresses, scope });
     // An episode is one continuous occurrence of a finding.
-    return { cluster, episodes: episodesOf(store.runs(id, ALL_TIME)) };
+    return { cluster, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
   });
-  const episodes = causeEpisodesOf(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
+  const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
   const clustersByCause = new Map(episodes.map((episode) => [episode.fingerprint, episode.clusters]));
   const findings = new Map(causes.map((cause) => [cause.key, cause]));
   const { remindAfterHours } = notify;
@@ -44,5 +44,5 @@ export async function notifyOfCauses(
       ...alert,
       clusters: [...(clustersByCause.get(alert.fingerprint) ?? [])],
     }));
-  await sendThroughAll({ name, notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io);
+  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io);
 }

@@ -4,13 +4,13 @@ import type { FleetOptions } from '../commands/fleet-options.js';
 import type { ClusterJob } from './cluster-job.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import { RESULT_WORDS } from './fleet-text.js';
-import type { Member } from './load-fleet.js';
+import type { FleetMember } from './load-fleet.js';
 import { INTERRUPTED, runCluster } from './run-cluster.js';
 
 type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'proxy' | 'failOn' | 'timeout'>;
 
 /** Builds the job for the child process that checks one cluster. The child reads the cluster file itself, so the job contains no secrets. */
-function jobOf(file: string, { name, allow }: Member, options: RunOptions, io: Io): ClusterJob {
+function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, io: Io): ClusterJob {
   // A fleet has no `--record` option, so each run is saved at the default path.
   const recordOption = undefined;
   const record = recordPath(recordOption, { name }, io);
@@ -27,7 +27,7 @@ function jobOf(file: string, { name, allow }: Member, options: RunOptions, io: I
   };
 }
 
-async function outcomeOf(member: Member, options: RunOptions, interrupt: Interrupt, io: Io): Promise<ClusterOutcome> {
+async function outcomeOf(member: FleetMember, options: RunOptions, interrupt: Interrupt, io: Io): Promise<ClusterOutcome> {
   const { name: cluster, labels, file, failure } = member;
   if (failure !== undefined) return { cluster, labels, failure };
   if (file === undefined) return { cluster, labels, failure: 'the fleet file names no cluster file for it' };
@@ -40,13 +40,13 @@ async function outcomeOf(member: Member, options: RunOptions, interrupt: Interru
 
 /** Runs the clusters, `options.jobs` at a time. Each keeps its own limits and budget, and one that cannot run does not stop the others. */
 export async function runFleet(
-  members: readonly Member[],
+  members: readonly FleetMember[],
   options: RunOptions,
   interrupt: Interrupt,
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
   let done = 0;
-  const run = limitAsync(async (member: Member) => {
+  const run = limitAsync(async (member: FleetMember) => {
     const startedAt = Date.now();
     const outcome = await outcomeOf(member, options, interrupt, io);
     done += 1;

@@ -17,7 +17,7 @@ interface AddedRun {
  *
  * @param runs in chronological order
  */
-export function addChanges(store: HistoryStore, runs: readonly AddedRun[]): void {
+export function storeClusterChanges(store: HistoryStore, runs: readonly AddedRun[]): void {
   const runsBySeries = groupBy(runs, ({ summary }) => store.seriesOf(summary.subject).id);
   for (const [series, seriesRuns] of Object.entries(runsBySeries)) {
     let knownState = store.state(series);

@@ -2,10 +2,10 @@ import { assessOnItsDay, type Check } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
 import { clusterStateOf, readNamedRecord } from 'aisbf-check/runs';
 import { sortBy } from 'es-toolkit';
-import { addChanges } from './add-changes.js';
+import { storeClusterChanges } from './add-changes.js';
 import { backfillAddresses } from './backfill-addresses.js';
 import { newRecordsIn } from './new-records.js';
-import { summaryOf } from './run-summary.js';
+import { summariseRun } from './run-summary.js';
 import type { HistoryStore } from './store.js';
 
 /** A file that is not a run record (the saved form of a run), or has an unsupported version. */
@@ -33,7 +33,7 @@ export async function addRecords(
       if (record.ended === undefined || record.started.shard !== undefined) continue;
       // The run is evaluated with the waivers (accepted findings) that were valid when it started.
       const run = assessOnItsDay(record, checks);
-      runs.push({ file, summary: summaryOf(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });
+      runs.push({ file, summary: summariseRun(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });
     } catch (error) {
       unreadable.push({ file, why: messageOf(error) });
     }
@@ -42,6 +42,6 @@ export async function addRecords(
   await backfillAddresses(store, folder);
   const inOrder = sortBy(runs, [({ summary }) => summary.at]);
   store.add(inOrder);
-  addChanges(store, inOrder);
+  storeClusterChanges(store, inOrder);
   return { added: runs.length, unreadable };
 }

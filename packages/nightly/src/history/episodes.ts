@@ -3,7 +3,7 @@ import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
 
 /** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
-export interface Episode {
+export interface FindingEpisode {
   /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly title: string;
@@ -33,7 +33,7 @@ function coversPermissions(current: Permissions, earlier: Permissions = []): boo
   return current === undefined || earlier.every((effect) => current.includes(effect));
 }
 
-const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): Episode => ({
+const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): FindingEpisode => ({
   fingerprint,
   title,
   severity,
@@ -52,9 +52,9 @@ const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at
  * @param runs in chronological order
  * @returns the episodes, latest first
  */
-export function episodesOf(runs: Iterable<DatedRun>): readonly Episode[] {
-  const open = new Map<string, Episode>();
-  const closed: Episode[] = [];
+export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly FindingEpisode[] {
+  const open = new Map<string, FindingEpisode>();
+  const closed: FindingEpisode[] = [];
   const resolvedCounts = new Map<string, number>();
   const permissionsAtLastSeen = new Map<string, Permissions>();
   for (const { at, isWhole: isComplete, allowed, findings } of runs) {

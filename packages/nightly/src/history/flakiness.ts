@@ -1,5 +1,5 @@
 /** How often a test case failed. */
-export interface CaseRecord {
+export interface CaseFailureCounts {
   readonly testCase: string;
   readonly runs: number;
   readonly failures: number;
@@ -16,7 +16,10 @@ const Z = 1.96;
 const MIN_FLAKY_CHANGES = 3;
 
 /** Returns a proportion and its 95% confidence interval, from 0 to 1. Wilson's interval (1927) is also valid for few runs. */
-export function shareOf(count: number, total: number): { readonly share: number; readonly from: number; readonly to: number } {
+export function shareWithConfidenceInterval(
+  count: number,
+  total: number,
+): { readonly share: number; readonly from: number; readonly to: number } {
   if (total === 0) return { share: 0, from: 0, to: 1 };
   const share = count / total;
   const denominator = 1 + Z ** 2 / total;
@@ -26,4 +29,4 @@ export function shareOf(count: number, total: number): { readonly share: number;
 }
 
 /** Returns whether a test case keeps alternating between passing and failing. */
-export const isFlaky = ({ changes }: CaseRecord): boolean => changes >= MIN_FLAKY_CHANGES;
+export const isFlaky = ({ changes }: CaseFailureCounts): boolean => changes >= MIN_FLAKY_CHANGES;

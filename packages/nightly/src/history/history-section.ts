@@ -2,9 +2,9 @@ import { durationText, periodOf, plural, readableCaseId } from 'aisbf-check/comm
 import { colourLegend } from 'aisbf-check/runs';
 import { groupBy, sortBy } from 'es-toolkit';
 import { html } from 'hono/html';
-import { type DatedRun, type Episode, episodesOf } from './episodes.js';
-import { type CaseRecord, shareOf } from './flakiness.js';
-import { stateOf } from './history-text.js';
+import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './episodes.js';
+import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
+import { findingStateWord } from './history-text.js';
 
 // Renders the history section of the HTML report. An "episode" is one continuous occurrence of a finding, from the time `from` until the time
 // `until`. A fingerprint identifies a finding across runs, and a finding is "waived" if the user has accepted it.
@@ -43,7 +43,7 @@ function colourOf({ findings, isWhole: isComplete }: DatedRun, fingerprint: stri
 const isFound = (colour: keyof typeof LEGEND): boolean => colour === 'fail' || colour === 'waived';
 
 /** Draws a bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise overlap. */
-function barsOf({ fingerprint, title }: Episode, runs: readonly DatedRun[]): Markup {
+function barsOf({ fingerprint, title }: FindingEpisode, runs: readonly DatedRun[]): Markup {
   const slot = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
     const colour = colourOf(run, fingerprint);
@@ -58,13 +58,13 @@ function barsOf({ fingerprint, title }: Episode, runs: readonly DatedRun[]): Mar
 }
 
 /** Returns the upper bound of the detection time: the gap between the first run with the finding and the run before it. */
-function detectedIn({ from }: Episode, runs: readonly DatedRun[]): string {
+function detectedIn({ from }: FindingEpisode, runs: readonly DatedRun[]): string {
   const before = runs.findLast(({ at }) => at < from);
   return before === undefined ? '' : `within ${timeBetween(before.at, from)}`;
 }
 
 /** Lists the cluster changes that the episode's first run detected in the components that the finding blames. */
-function changesAtStart({ from, fingerprint }: Episode, runs: readonly DatedRun[]): readonly Markup[] {
+function changesAtStart({ from, fingerprint }: FindingEpisode, runs: readonly DatedRun[]): readonly Markup[] {
   const changes = runs.find(({ at }) => at === from)?.changes ?? [];
   return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${day(from)}: ${text}</div>`);
 }
@@ -79,26 +79,26 @@ function changesTable(runs: readonly DatedRun[]): Markup {
 }
 
 /** Open errors come first, then open warnings, waived findings and resolved ones. */
-function rankOf({ until, isWaived, severity }: Episode): number {
+function rankOf({ until, isWaived, severity }: FindingEpisode): number {
   if (until !== null) return 3;
   if (isWaived) return 2;
   return severity === 'warning' ? 1 : 0;
 }
 
 /** Renders the table row of one finding, given its episodes. */
-function rowOf(episodes: readonly Episode[], runs: readonly DatedRun[]): Markup {
+function rowOf(episodes: readonly FindingEpisode[], runs: readonly DatedRun[]): Markup {
   const [latest] = episodes;
   if (latest === undefined) return html``;
   const latestRunAt = runs.at(-1)?.at ?? '';
   const resolved = latest.until === null ? '' : `after ${timeBetween(latest.from, latest.until)}`;
   const times = episodes.length === 1 ? '' : `, ${plural(episodes.length, 'time')}`;
-  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${stateOf(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
+  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${findingStateWord(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
 }
 
-function flakyTable(cases: readonly CaseRecord[]): Markup {
+function flakyTable(cases: readonly CaseFailureCounts[]): Markup {
   if (cases.length === 0) return html``;
   const rows = cases.slice(0, MAX_FLAKY_CASES).map(({ testCase, runs, failures }) => {
-    const { share, from, to } = shareOf(failures, runs);
+    const { share, from, to } = shareWithConfidenceInterval(failures, runs);
     return html`<tr><th scope="row"><code>${readableCaseId(testCase)}</code></th><td>${failures} of ${runs}</td><td>${percent(share)} (${percent(from)} to ${percent(to)})</td></tr>`;
   });
   return html`<h3>${plural(cases.length, 'flaky test case')}</h3><div class="scroll" tabindex="0" role="region" aria-label="Flaky test cases"><table><thead><tr><th scope="col">test case</th><th scope="col">failed runs</th><th scope="col">rate (95 % interval)</th></tr></thead><tbody>${rows}</tbody></table></div>`;
@@ -109,8 +109,8 @@ function flakyTable(cases: readonly CaseRecord[]): Markup {
  *
  * @param runs the runs of the last `days` days, in chronological order
  */
-export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseRecord[], days: number): Promise<string> {
-  const byFinding = groupBy(sortBy(episodesOf(runs), [rankOf]), ({ fingerprint }) => fingerprint);
+export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseFailureCounts[], days: number): Promise<string> {
+  const byFinding = groupBy(sortBy(trackFindingEpisodes(runs), [rankOf]), ({ fingerprint }) => fingerprint);
   const rows = Object.values(byFinding).map((episodes) => rowOf(episodes, runs));
   const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">a bar for each run, the latest on the right</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
   const section =

@@ -1,7 +1,7 @@
 import { periodOf, plural, readableCaseId } from 'aisbf-check/commands';
 import { uniqBy } from 'es-toolkit';
-import type { Episode } from './episodes.js';
-import { type CaseRecord, shareOf } from './flakiness.js';
+import type { FindingEpisode } from './episodes.js';
+import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
 import type { History } from './history.js';
 import type { PastSeries } from './store.js';
 
@@ -24,23 +24,23 @@ const overflowLines = (count: number, limit: number): readonly string[] =>
   count > limit ? [`  … and ${count - limit} more (--json has all)`] : [];
 
 /** Returns the state of a finding in one word. */
-export function stateOf({ until, from, before: earlierEpisodes, isWaived }: Episode, latestRunAt: string): string {
+export function findingStateWord({ until, from, before: earlierEpisodes, isWaived }: FindingEpisode, latestRunAt: string): string {
   if (until !== null) return 'RESOLVED';
   if (isWaived) return 'WAIVED';
   if (earlierEpisodes > 0) return 'REOPENED';
   return from === latestRunAt ? 'NEW' : 'ONGOING';
 }
 
-function episodeLine(episode: Episode, latestRunAt: string): string {
+function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
   const { title, severity, from, until, runs, before } = episode;
   const when = until === null ? `since ${day(from)}` : `${day(from)} to ${day(until)}`;
   const again = before === 0 ? '' : `, ${plural(before, 'time')} before`;
-  return `${stateOf(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${again})`;
+  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${again})`;
 }
 
-function caseLine({ testCase, runs, failures, lastPassed }: CaseRecord): string {
+function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {
   // `from` and `to` bound the 95% confidence interval of the failure rate.
-  const { share, from, to } = shareOf(failures, runs);
+  const { share, from, to } = shareWithConfidenceInterval(failures, runs);
   const rate = `${percent(share)} (${percent(from)} to ${percent(to)})`;
   const lastPass = lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`;
   return `  ${readableCaseId(testCase)}  failed ${failures} of ${runs} times: ${rate}; ${lastPass}`;

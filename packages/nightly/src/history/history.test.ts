@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { shareOf } from './flakiness.js';
+import { shareWithConfidenceInterval } from './flakiness.js';
 import { historyOf } from './history.js';
 import { historyText } from './history-text.js';
 import type { RunFinding, RunSummary } from './run-summary.js';
-import type { RunSubject } from './series.js';
+import type { ClusterAndFilter } from './series.js';
 import { HistoryStore } from './store.js';
 
 const finding = (title: string, more: Partial<RunFinding> = {}): RunFinding => ({
@@ -23,10 +23,10 @@ interface Night {
   readonly failed?: readonly string[];
   readonly isWhole?: boolean;
   readonly allowed?: readonly string[];
-  readonly subject?: Partial<RunSubject>;
+  readonly subject?: Partial<ClusterAndFilter>;
 }
 
-const SHOP: RunSubject = { name: 'shop', addresses: ['10.0.0.10:80', '10.0.0.11:17765', '10.0.0.12:17765'], scope: '' };
+const SHOP: ClusterAndFilter = { name: 'shop', addresses: ['10.0.0.10:80', '10.0.0.11:17765', '10.0.0.12:17765'], scope: '' };
 
 const CASES = ['always', 'now-and-then', 'broken-once'];
 
@@ -127,6 +127,9 @@ describe('a history of nightly runs', () => {
 
 it('a failure rate from few runs has a wide confidence interval', () => {
   // Wilson's interval, as in Newcombe (1998), table I: 0 of 20 and 15 of 148.
-  expect(shareOf(0, 20).to).toBeCloseTo(0.1611, 3);
-  expect([shareOf(15, 148).from, shareOf(15, 148).to].map((value) => value.toFixed(4))).toEqual(['0.0624', '0.1605']);
+  expect(shareWithConfidenceInterval(0, 20).to).toBeCloseTo(0.1611, 3);
+  expect([shareWithConfidenceInterval(15, 148).from, shareWithConfidenceInterval(15, 148).to].map((value) => value.toFixed(4))).toEqual([
+    '0.0624',
+    '0.1605',
+  ]);
 });

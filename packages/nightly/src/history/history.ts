@@ -1,5 +1,5 @@
-import { type Episode, episodesOf } from './episodes.js';
-import { type CaseRecord, isFlaky } from './flakiness.js';
+import { type FindingEpisode, trackFindingEpisodes } from './episodes.js';
+import { type CaseFailureCounts, isFlaky } from './flakiness.js';
 import type { RunChange } from './run-summary.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
@@ -13,11 +13,11 @@ export interface History {
   readonly runs: number;
   readonly lastExitCode: number;
   /** Each continuous occurrence of a finding, latest first. */
-  readonly episodes: readonly Episode[];
+  readonly episodes: readonly FindingEpisode[];
   /** The changes in the cluster, newest first. */
   readonly changes: readonly RunChange[];
   /** The test cases that alternate between passing and failing. */
-  readonly flaky: readonly CaseRecord[];
+  readonly flaky: readonly CaseFailureCounts[];
   /** The other series of this cluster and of clusters with the same name, most recently run first. */
   readonly others: readonly PastSeries[];
 }
@@ -35,7 +35,7 @@ export function historyOf(store: HistoryStore, id: string, since: string): Histo
     to: shown.at,
     runs: runs.length,
     lastExitCode: shown.exitCode,
-    episodes: episodesOf(runs),
+    episodes: trackFindingEpisodes(runs),
     changes: runs.toReversed().flatMap(({ changes = [] }) => changes),
     flaky: store.failedCases(id, since).filter(isFlaky),
     others: all.filter((one) => one !== shown && one.name === shown.name),

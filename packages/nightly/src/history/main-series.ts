@@ -1,5 +1,5 @@
 import type { Io } from 'aisbf-check/commands';
-import { isLocal } from './is-local.js';
+import { areAllAddressesLocal } from './is-local.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
 // A "series" is the runs of one cluster with the same filter. Its `scope` is that filter as text, such as `--node aisbf-3`.
@@ -20,7 +20,7 @@ async function seriesOfClusterFile(store: HistoryStore, io: Io): Promise<string 
  *
  * @param all the series that have a run, most recently run first
  */
-export async function mainSeries(store: HistoryStore, all: readonly PastSeries[], io: Io): Promise<PastSeries | undefined> {
+export async function chooseDefaultSeries(store: HistoryStore, all: readonly PastSeries[], io: Io): Promise<PastSeries | undefined> {
   // Reading the cluster file is the slowest step, so it is skipped if there is no choice.
   if (all.length < 2) return all[0];
   const configuredId = await seriesOfClusterFile(store, io);
@@ -28,7 +28,7 @@ export async function mainSeries(store: HistoryStore, all: readonly PastSeries[]
   const configured = unfiltered.find(({ id }) => id === configuredId) ?? all.find(({ cluster }) => cluster === configuredId);
   if (configured !== undefined) return configured;
 
-  const isLocalSeries = ({ id }: PastSeries): boolean => isLocal(store.addressesOf(id));
+  const isLocalSeries = ({ id }: PastSeries): boolean => areAllAddressesLocal(store.addressesOf(id));
   const latestRemote = unfiltered.find((series) => !isLocalSeries(series));
   const latest = latestRemote ?? unfiltered[0] ?? all[0];
   if (latest === undefined || !isLocalSeries(latest)) return latest;

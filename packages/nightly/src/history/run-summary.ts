@@ -1,5 +1,5 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
-import { type RunSubject, subjectOfRun } from './series.js';
+import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
 /** A finding of one run. */
 export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity'> {
@@ -18,7 +18,7 @@ export interface RunChange extends Pick<ClusterChange, 'since' | 'seen' | 'text'
 /** The data that the history stores for one run. */
 export interface RunSummary {
   /** The run's cluster and filter. */
-  readonly subject: RunSubject;
+  readonly subject: ClusterAndFilter;
   /** The start of the run, in ISO 8601. */
   readonly at: string;
   readonly exitCode: number;
@@ -36,7 +36,7 @@ export interface RunSummary {
  *
  * @param checks all checks of the cluster, regardless of the run's filter
  */
-export function summaryOf({ view, document, causes }: Assessment, checks: readonly Check[]): RunSummary {
+export function summariseRun({ view, document, causes }: Assessment, checks: readonly Check[]): RunSummary {
   // `causes` holds the findings of each failed test case. The finding `unattributed` means that no cause is known.
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
@@ -46,7 +46,7 @@ export function summaryOf({ view, document, causes }: Assessment, checks: readon
     .filter(({ id, verdict: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
     .map(({ id, verdict }) => ({ testCase: id, hasPassed: verdict.status === 'pass' }));
   return {
-    subject: subjectOfRun(view.record, checks),
+    subject: clusterAndFilterOf(view.record, checks),
     at: started.at,
     exitCode: document.exitCode,
     isWhole: !isIncomplete && document.verdict !== 'unknown',

@@ -2,7 +2,7 @@ import type { RunRecord } from 'aisbf-check';
 import { addressesOf, scopeOf } from 'aisbf-check/runs';
 
 /** The cluster and the filter of a run. Runs with the same subject form a series, whose findings are tracked separately. */
-export interface RunSubject {
+export interface ClusterAndFilter {
   /** The cluster's name in its cluster file. */
   readonly name: string;
   /** The cluster's addresses. Empty if they are unknown. */
@@ -19,7 +19,7 @@ export interface Series {
   readonly name: string;
   /** The id of the same cluster's unfiltered series. */
   readonly cluster: string;
-  /** The filter of the runs, as in {@link RunSubject}. */
+  /** The filter of the runs, as in {@link ClusterAndFilter}. */
   readonly scope: string;
 }
 
@@ -31,7 +31,7 @@ const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started
   merged === undefined ? [started.cluster] : merged.parts.flatMap(clustersIn);
 
 /** Returns the subject of a recorded run. @param checks all checks of the cluster */
-export const subjectOfRun = (record: RunRecord, checks: readonly { readonly id: string }[]): RunSubject => ({
+export const clusterAndFilterOf = (record: RunRecord, checks: readonly { readonly id: string }[]): ClusterAndFilter => ({
   name: record.started.cluster.name,
   addresses: [...new Set(clustersIn(record).flatMap(addressesOf))],
   scope: scopeOf(record.started, checks),

@@ -4,9 +4,9 @@ import type { ClusterState } from 'aisbf-check/runs';
 import { countBy, groupBy, maxBy } from 'es-toolkit';
 import type sqlite from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
-import type { CaseRecord } from './flakiness.js';
+import type { CaseFailureCounts } from './flakiness.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
-import type { RunSubject, Series } from './series.js';
+import type { ClusterAndFilter, Series } from './series.js';
 
 // With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
 const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
@@ -169,7 +169,7 @@ export class HistoryStore implements Disposable {
    * Returns the id of a run's cluster. Several clusters may share a name, and nodes may be added or moved, so it picks the known cluster of that
    * name with the most addresses in common. If none has any in common and the name is taken, the new id is `NAME at FIRST_ADDRESS`.
    */
-  #clusterOf({ name, addresses }: Pick<RunSubject, 'name' | 'addresses'>): string {
+  #clusterOf({ name, addresses }: Pick<ClusterAndFilter, 'name' | 'addresses'>): string {
     const known = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
     const [first] = addresses;
     if (known.length === 0 || first === undefined) return name;
@@ -183,7 +183,7 @@ export class HistoryStore implements Disposable {
   }
 
   /** Returns the series that a run with this subject belongs to. It may not have any runs yet. */
-  seriesOf(subject: RunSubject): Series {
+  seriesOf(subject: ClusterAndFilter): Series {
     const cluster = this.#clusterOf(subject);
     const { name, scope } = subject;
     return { id: scope === '' ? cluster : `${cluster} ${scope}`, name, cluster, scope };
@@ -298,7 +298,7 @@ export class HistoryStore implements Disposable {
   }
 
   /** Returns the test cases that failed in or after the month of `since`, most frequent first. */
-  failedCases(seriesId: string, since: string): readonly CaseRecord[] {
+  failedCases(seriesId: string, since: string): readonly CaseFailureCounts[] {
     const rows = this.#database.all(
       `SELECT test_case, SUM(runs) AS runs, SUM(failures) AS failures, SUM(changes) AS changes, MAX(last_passed) AS last_passed, MAX(last_failed) AS last_failed
        FROM results WHERE cluster = ? AND month >= ? GROUP BY test_case HAVING SUM(failures) > 0 ORDER BY SUM(failures) DESC, test_case`,

@@ -12,7 +12,10 @@ export interface Spent {
 
 export const NOTHING_SPENT: Spent = { requests: 0, completions: 0, tokens: 0 };
 
-export const sumOf = (total: Spent, run: { readonly requests: number; readonly completions: number; readonly tokens?: number }): Spent => ({
+export const addRunToSpent = (
+  total: Spent,
+  run: { readonly requests: number; readonly completions: number; readonly tokens?: number },
+): Spent => ({
   requests: total.requests + run.requests,
   completions: total.completions + run.completions,
   tokens: total.tokens + (run.tokens ?? 0),

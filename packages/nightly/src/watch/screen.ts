@@ -12,7 +12,7 @@ export interface Screen {
 }
 
 /** Creates the screen. The status goes to stderr, so `watch > incident.log` saves the events and still shows the status. */
-export function screenOf({ stdout, stderr }: Io): Screen {
+export function createWatchScreen({ stdout, stderr }: Io): Screen {
   const write = (lines: readonly string[]): void => {
     for (const line of lines) stdout.write(terminalText(`${line}\n`));
   };

@@ -5,8 +5,8 @@ import { request } from 'undici';
 import { holdPort } from '../../../../packages/fake-aisbf/src/net/port-hold.js';
 import { schemaSql } from '../../../../packages/fake-aisbf/src/node/schema-sql.js';
 import { startChild } from '../../../../packages/lab/src/process/child.js';
-import { fakeScript } from '../../../../packages/lab/src/process/package-files.js';
-import { startWarden } from '../../../../packages/lab/src/process/warden.js';
+import { fakeAisbfScriptPath } from '../../../../packages/lab/src/process/package-files.js';
+import { startLabWatchdog } from '../../../../packages/lab/src/process/warden.js';
 import { type Mariadb, startMariadb } from '../../../../packages/lab/src/stores/mariadb.js';
 import { type RedisServer, startRedis } from '../../../../packages/lab/src/stores/redis.js';
 import { type FileOptions, writeFiles } from './files.js';
@@ -48,7 +48,7 @@ export interface TestCluster {
 const database = 'aisbf_prod';
 
 export async function startTestCluster(): Promise<TestCluster> {
-  const warden = await startWarden();
+  const warden = await startLabWatchdog();
   const [mysql, redis, ...upstreams] = await Promise.all([
     startMariadb(warden, { name: 'mariadb' }),
     startRedis(warden, { name: 'redis' }),
@@ -83,7 +83,7 @@ export async function startTestCluster(): Promise<TestCluster> {
           // Each start has a log of its own.
           name: `${name}-${starts}`,
           command: process.execPath,
-          args: [fakeScript('node/main.js'), '--port', String(held.port), ...args],
+          args: [fakeAisbfScriptPath('node/main.js'), '--port', String(held.port), ...args],
           env: { PATH: process.env['PATH'], HOME: home, ...env },
           warden,
           ready: async () => (await request(`${url}/`)).statusCode === 200,

@@ -5,11 +5,11 @@ import { createJiti } from 'jiti';
 
 const then = process.argv[2];
 const lab = createJiti(new URL('../../../../packages/lab/src/', import.meta.url).href);
-const { startWarden } = await lab.import('./process/warden.js');
+const { startLabWatchdog } = await lab.import('./process/warden.js');
 const { startMariadb } = await lab.import('./stores/mariadb.js');
 const { startRedis } = await lab.import('./stores/redis.js');
 
-const warden = await startWarden();
+const warden = await startLabWatchdog();
 if (then === 'stay') {
   await startMariadb(warden, { name: 'mysql' });
   await startRedis(warden, { name: 'redis' });

@@ -3,7 +3,7 @@ import { parseCluster } from '../../cluster-file/load.js';
 import type { ComparedClusters, ConfigurationSnapshot, TopicReading } from '../../model/configuration-snapshot.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { compareClusters } from './compare-clusters.js';
-import { unacceptedIn } from './comparison.js';
+import { unacceptedDifferences } from './comparison.js';
 import { endpointFields } from './provider-endpoint.js';
 
 type Items = Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -52,22 +52,22 @@ describe('acceptances', () => {
 
   it('cover the printed difference, and no other change of the same thing', () => {
     expect(compare(before, after, acceptLines).differences).toMatchObject([{ status: 'accepted', reason: 'intended change' }]);
-    expect(unacceptedIn(compare(before, rotation({ 'a/m': '6' }), acceptLines))).toHaveLength(1);
-    expect(unacceptedIn(compare(after, before, acceptLines))).toHaveLength(1);
+    expect(unacceptedDifferences(compare(before, rotation({ 'a/m': '6' }), acceptLines))).toHaveLength(1);
+    expect(unacceptedDifferences(compare(after, before, acceptLines))).toHaveLength(1);
   });
 
   it('of a new rotation cover only the members that it had when it was accepted, also if they are too many to print', () => {
     const members = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`a/model-${index}`, '1']));
     const none = { topics: { rotations: onEveryNode({}) } };
     const lines = compare(none, rotation(members)).acceptLines;
-    expect(unacceptedIn(compare(none, rotation(members), lines))).toEqual([]);
-    expect(unacceptedIn(compare(none, rotation({ ...members, 'a/model-49': '2' }), lines))).toHaveLength(1);
+    expect(unacceptedDifferences(compare(none, rotation(members), lines))).toEqual([]);
+    expect(unacceptedDifferences(compare(none, rotation({ ...members, 'a/model-49': '2' }), lines))).toHaveLength(1);
   });
 
   it('can be appended to those that the file has', () => {
     const twoChanges = rotation({ 'a/m': '5', 'b/m': '1' });
     const more = compare(before, twoChanges, acceptLines).acceptLines;
-    expect(unacceptedIn(compare(before, twoChanges, [...acceptLines, ...more]))).toEqual([]);
+    expect(unacceptedDifferences(compare(before, twoChanges, [...acceptLines, ...more]))).toEqual([]);
   });
 
   it.each(['"}, x: [', 'a\nb', '\u001b[31m', '“quoted” 模型 🙂', '##[error]', '\u202e', 'constructor', '10'])(
@@ -81,8 +81,8 @@ describe('acceptances', () => {
 
   it('may have numbers without quotes, and the list may be empty', () => {
     const written = ['acceptedDifferences:', '  - { topic: rotations, name: support, field: a/m, from: 10, to: 5, reason: cheaper }'];
-    expect(unacceptedIn(compare(before, after, written))).toEqual([]);
-    expect(unacceptedIn(compare(before, after, ['acceptedDifferences:']))).toHaveLength(1);
+    expect(unacceptedDifferences(compare(before, after, written))).toEqual([]);
+    expect(unacceptedDifferences(compare(before, after, ['acceptedDifferences:']))).toHaveLength(1);
   });
 
   it('are unused once the difference is gone, but not if the topic was not read', () => {

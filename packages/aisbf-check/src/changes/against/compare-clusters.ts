@@ -6,10 +6,10 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
 import { acceptLines, differenceId } from './acceptances.js';
-import { type ClusterLabels, type Comparison, type ConfigurationDifference, unacceptedIn } from './comparison.js';
+import { type ClusterLabels, type Comparison, type ConfigurationDifference, unacceptedDifferences } from './comparison.js';
 import { differencesIn, type FoundDifference } from './differences.js';
 import { whyExpected } from './expected-differences.js';
-import { gapsOf } from './gaps.js';
+import { comparisonGapsOf } from './gaps.js';
 import { storeSharing } from './shared-stores.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
@@ -26,7 +26,7 @@ function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: 
     [clusters.reference, clusters.candidate].every((cluster) => cluster[detail][topic]);
   const detail = bothHave('topics') ? 'topics' : 'names';
   const [reference, candidate] = [clusters.reference[detail][topic], clusters.candidate[detail][topic]];
-  const gaps = gapsOf(topic, clusters, labels);
+  const gaps = comparisonGapsOf(topic, clusters, labels);
   const isByName = detail === 'names' && bothHave('names');
   return {
     topic,
@@ -70,7 +70,7 @@ export function compareClusters(clusters: ComparedClusters, cluster: Cluster): C
     notCompared: [...topics.flatMap(({ gaps }) => gaps), ...stores.gaps],
     shared: stores.shared,
     unusedAcceptances: acceptedDifferences.filter((accepted) => !foundIds.has(differenceId(accepted)) && wasCompared(accepted, clusters)),
-    acceptLines: acceptLines(unacceptedIn({ differences }), cluster),
+    acceptLines: acceptLines(unacceptedDifferences({ differences }), cluster),
     notes: clusters.notes,
   };
 }

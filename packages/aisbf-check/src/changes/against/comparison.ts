@@ -53,7 +53,7 @@ export interface Comparison {
 /** Reports use these names for the two clusters. */
 export type ClusterLabels = Pick<Comparison, 'candidate' | 'reference'>;
 
-export const unacceptedIn = ({ differences }: Pick<Comparison, 'differences'>): readonly ConfigurationDifference[] =>
+export const unacceptedDifferences = ({ differences }: Pick<Comparison, 'differences'>): readonly ConfigurationDifference[] =>
   differences.filter(({ status }) => status === 'unaccepted');
 
 /** The ids of the findings that a comparison can report. Unlike other findings, they have no failed test cases and no lab fault. */

@@ -6,7 +6,7 @@
 import { uniq } from 'es-toolkit';
 import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { listed } from '../listed.js';
+import { joinFirstNames } from '../listed.js';
 import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
 import { TOPIC_RULES } from './topic-rules.js';
@@ -100,7 +100,7 @@ export function differenceText(key: DifferenceKey, labels: ClusterLabels): strin
 function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): string {
   const sideText = (variants: Variants, label: string): string => {
     if (variants.size === 1) return `${combinedValue(variants) ?? ABSENT} in ${label}`;
-    const groups = [...variants].map(([value, sources]) => `${value ?? ABSENT} on ${listed(sources.toSorted())}`);
+    const groups = [...variants].map(([value, sources]) => `${value ?? ABSENT} on ${joinFirstNames(sources.toSorted())}`);
     return `the nodes of ${label} disagree (${groups.toSorted().join('; ')})`;
   };
   return `${subjectOf(key)}: ${sideText(candidate, labels.candidate)}, ${sideText(reference, labels.reference)}`;

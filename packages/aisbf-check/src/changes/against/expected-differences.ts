@@ -5,7 +5,7 @@
  */
 
 import { intersection, isEqual } from 'es-toolkit';
-import { isBefore } from '../../contracts/supported-releases.js';
+import { isOlderVersion } from '../../contracts/supported-releases.js';
 import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 import type { FoundDifference } from './differences.js';
 import { loopbackEndpoint } from './provider-endpoint.js';
@@ -16,7 +16,7 @@ const releasesOf = ({ topics }: ConfigurationSnapshot): readonly string[] =>
   topics.release?.items.flatMap(({ values }) => Object.values(values)) ?? [];
 
 const runsNewerRelease = (cluster: ConfigurationSnapshot, other: ConfigurationSnapshot): boolean =>
-  releasesOf(cluster).some((release) => releasesOf(other).some((otherRelease) => isBefore(otherRelease, release)));
+  releasesOf(cluster).some((release) => releasesOf(other).some((otherRelease) => isOlderVersion(otherRelease, release)));
 
 /** True if only the cluster with the newer release has the column, as after a migration. In a rollback, the reference is the newer one. */
 function isColumnOfNewerRelease({ from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {

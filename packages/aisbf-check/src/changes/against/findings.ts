@@ -3,7 +3,7 @@ import type { NamedFinding } from '../../diagnose/describe/named-finding.js';
 import type { Finding } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import type { RunStarted } from '../../record/events.js';
-import { type Comparison, unacceptedIn } from './comparison.js';
+import { type Comparison, unacceptedDifferences } from './comparison.js';
 import { gapLines } from './gaps.js';
 
 /** These findings come from configuration, so their evidence counts no test cases: 0 failed out of 0. */
@@ -35,7 +35,7 @@ export function comparisonFindings(comparison: Comparison, { cluster, compared }
           : { id: 'environments-share-store', variant: 'prefixes', values: { candidate, reference } };
       return findingOf(named, store, [text, environments]);
     });
-  const differences = unacceptedIn(comparison).map(({ text }) => text);
+  const differences = unacceptedDifferences(comparison).map(({ text }) => text);
   const settings = differences.length === 1 ? '1 setting' : `${differences.length} settings`;
   const warnings = gapLines(notCompared.filter(({ effect }) => effect === 'warning'));
   const isInconclusive = notCompared.some(({ effect }) => effect === 'inconclusive');

@@ -2,7 +2,7 @@
 
 import { difference } from 'es-toolkit';
 import type { ComparedClusters, ComparedTopic, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
-import { listed } from '../listed.js';
+import { joinFirstNames } from '../listed.js';
 import type { ClusterLabels, ComparisonGap } from './comparison.js';
 import { itemNames } from './differences.js';
 import { TOPIC_RULES } from './topic-rules.js';
@@ -47,15 +47,15 @@ function gapsOfCluster(topic: ComparedTopic, cluster: LabelledCluster): readonly
   // Only some items of a partial topic are read. An item that was read in one cluster only cannot be compared.
   if (TOPIC_RULES[topic].isPartial) {
     const unmatched = difference(itemNames(listing), itemNames(otherListing));
-    return unmatched.length === 0 ? [] : [{ topic, reason: `read only in ${label}: ${listed(unmatched)}`, effect: 'none' }];
+    return unmatched.length === 0 ? [] : [{ topic, reason: `read only in ${label}: ${joinFirstNames(unmatched)}`, effect: 'none' }];
   }
   // Topics that do not come from MySQL should have been read on every node.
   const unreadNodes = TOPIC_RULES[topic].needs === 'mysql' ? [] : difference(snapshot.nodes, listing.sources);
-  return unreadNodes.length === 0 ? [] : [{ topic, reason: `not read on ${listed(unreadNodes)} of ${label}`, effect: 'warning' }];
+  return unreadNodes.length === 0 ? [] : [{ topic, reason: `not read on ${joinFirstNames(unreadNodes)} of ${label}`, effect: 'warning' }];
 }
 
 /** Lists what `gate --against` could not compare of a topic, and why. The list is empty only if both clusters were read in full. */
-export function gapsOf(
+export function comparisonGapsOf(
   topic: ComparedTopic,
   { candidate, reference, sourceKind }: ComparedClusters,
   labels: ClusterLabels,

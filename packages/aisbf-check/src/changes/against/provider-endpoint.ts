@@ -3,7 +3,7 @@
 import { digest } from '../../model/key.js';
 import { withoutDigests } from '../../model/redacted.js';
 import type { Values } from '../topic.js';
-import { withoutKeys } from '../topics/inventory.js';
+import { withoutUrlSecrets } from '../topics/inventory.js';
 
 /** Replaces a text that must not be shown with its hash, which can still be compared. */
 export const digestText = (text: string): string => `sha256:${digest(text)}`;
@@ -20,7 +20,7 @@ const ORIGIN_AND_PATH = /^([^/]*\/\/[^/]*)?(.*)$/s;
 export function endpointFields(listedUrl: string): Values {
   // Redacted secrets carry a hash that differs in each run, so those hashes are removed first.
   const endpoint = withoutDigests(listedUrl);
-  const [, origin = '', path = ''] = ORIGIN_AND_PATH.exec(withoutKeys(endpoint)) ?? [];
+  const [, origin = '', path = ''] = ORIGIN_AND_PATH.exec(withoutUrlSecrets(endpoint)) ?? [];
   const segments = path.split('/').map((segment) => (looksLikeKey(segment) ? digestText(segment) : segment));
   const query = /\?([^#]+)/.exec(endpoint)?.[1];
   return {

@@ -11,7 +11,7 @@ import { autoselectsSchema } from '../../contracts/schemas.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { ComparedTopic } from '../../model/configuration-snapshot.js';
 import { exchangesOf, listingsOf } from '../sources.js';
-import { MYSQL, node, type Sighting, setOf, type Values } from '../topic.js';
+import { MYSQL, namesAsValues, nodeComponent, type Sighting, type Values } from '../topic.js';
 import { allTopics } from '../topics/registry.js';
 import { endpointFields } from './provider-endpoint.js';
 
@@ -78,7 +78,7 @@ const readAutoselects: Reader = (view) =>
       Object.entries(autoselectsSchema.parse(json)).map(([name, { fallback, available_models }]) => ({
         component,
         name,
-        values: { ...setOf(available_models.map(({ model_id }) => `member ${model_id}`)), ...(fallback ? { fallback } : {}) },
+        values: { ...namesAsValues(available_models.map(({ model_id }) => `member ${model_id}`)), ...(fallback ? { fallback } : {}) },
       })),
     ),
   );
@@ -117,7 +117,7 @@ function readAuthentication(view: RunView): RawReading {
       if (request.to.kind !== 'node' || !isAnonymousVersionRequest || http === undefined) return [];
       const isEnabled = http.status === 401 || http.status === 403;
       if (!isEnabled && !schema.safeParse(responseView(http).json).success) return [];
-      return { component: node(request.to.id), values: singleValue(isEnabled ? 'enabled' : 'disabled') };
+      return { component: nodeComponent(request.to.id), values: singleValue(isEnabled ? 'enabled' : 'disabled') };
     }),
   );
 }
@@ -142,7 +142,7 @@ const USER_LISTS = ['provider', 'rotation', 'autoselect'];
 /** Merges a user's 3 lists, each named `<kind> <username>`, into one set of `<kind> <id>`. Returns undefined if a list was not read. */
 function userConfiguration(lists: readonly Sighting[]): Values | undefined {
   if (lists.length < USER_LISTS.length) return undefined;
-  return setOf(lists.flatMap(({ name = '', values }) => Object.keys(values).map((id) => `${name.split(' ')[0]} ${id}`)));
+  return namesAsValues(lists.flatMap(({ name = '', values }) => Object.keys(values).map((id) => `${name.split(' ')[0]} ${id}`)));
 }
 
 export const TOPIC_READERS: Readonly<Record<ComparedTopic, Reader>> = {

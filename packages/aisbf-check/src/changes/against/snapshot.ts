@@ -20,13 +20,13 @@ import {
 } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { rowsOf } from '../sources.js';
-import { comparable } from '../state.js';
-import { infoOf, variablesOf } from '../topics/stores.js';
+import { withoutSecretDigests } from '../state.js';
+import { redisInfoOf, variablesOf } from '../topics/stores.js';
 import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';
 
 /** Stores an item once for all sources that agree on it, so that a snapshot does not grow with the number of nodes. */
 function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
-  const groups = groupBy(sightings.map(comparable), ({ name = '', values }) => stringify([name, values]));
+  const groups = groupBy(sightings.map(withoutSecretDigests), ({ name = '', values }) => stringify([name, values]));
   const items = Object.values(groups).map((group) => ({
     name: group[0]?.name ?? '',
     values: group[0]?.values ?? {},
@@ -67,7 +67,7 @@ function databaseOf(view: RunView): DatabaseIdentity | undefined {
 function redisOf(view: RunView): RedisUse | undefined {
   const { redis } = view.ctx.cluster;
   if (redis === undefined) return undefined;
-  const { run_id: runId, db } = infoOf(view);
+  const { run_id: runId, db } = redisInfoOf(view);
   return {
     prefixes: redis.responseCache === false ? [redis.cachePrefix] : prefixesOf(redis),
     ...(runId === undefined || db === undefined ? {} : { server: { runId, db } }),
@@ -75,7 +75,7 @@ function redisOf(view: RunView): RedisUse | undefined {
 }
 
 /** Extracts a cluster's configuration from the responses of a run, so that `gate --against` can compare it with another cluster. */
-export function snapshotOf(view: RunView): ConfigurationSnapshot {
+export function configurationSnapshotOf(view: RunView): ConfigurationSnapshot {
   const { cluster } = view.ctx;
   const [database, redis] = [databaseOf(view), redisOf(view)];
   const declares: ('global' | 'mysql')[] = [];

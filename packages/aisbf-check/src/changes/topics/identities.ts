@@ -4,9 +4,19 @@
  */
 
 import { mapValues } from 'es-toolkit';
-import { ownerRequest } from '../../checks/scenarios/token-owner.js';
-import { inventoryOf, rowsOf } from '../sources.js';
-import { compareFields, compareSets, compareSingleValue, identity, provider, route, setOf, singleSighting, type Topic } from '../topic.js';
+import { tokenOwnerRequest } from '../../checks/scenarios/token-owner.js';
+import { inventoryRowsOf, rowsOf } from '../sources.js';
+import {
+  compareFields,
+  compareSets,
+  compareSingleValue,
+  identityComponent,
+  namesAsValues,
+  providerComponent,
+  routeComponent,
+  singleSighting,
+  type Topic,
+} from '../topic.js';
 
 /** The user who owns each token, and whether the token is active. */
 const tokenOwners: Topic = {
@@ -14,9 +24,9 @@ const tokenOwners: Topic = {
   read: (view) =>
     view.ctx.cluster.identities.flatMap((declared) => {
       const { seen: observationsByKey } = view;
-      const ownerRows = rowsOf(observationsByKey.get(ownerRequest(view.ctx, declared).key));
+      const ownerRows = rowsOf(observationsByKey.get(tokenOwnerRequest(view.ctx, declared).key));
       if (ownerRows === undefined) return [];
-      const component = identity(declared.id);
+      const component = identityComponent(declared.id);
       const [row] = ownerRows;
       if (row === undefined) return { component, values: { 'token status': 'not in MySQL' } };
       const { active, ...others } = row;
@@ -31,8 +41,8 @@ const tokenOwners: Topic = {
 const tiers: Topic = {
   id: 'tier',
   read(view) {
-    const byUser = new Map(inventoryOf(view, 'users')?.map(({ username, tier }) => [username, String(tier ?? 'none')]));
-    return view.ctx.cluster.identities.flatMap(({ id, username }) => singleSighting(identity(id), byUser.get(username)));
+    const byUser = new Map(inventoryRowsOf(view, 'users')?.map(({ username, tier }) => [username, String(tier ?? 'none')]));
+    return view.ctx.cluster.identities.flatMap(({ id, username }) => singleSighting(identityComponent(id), byUser.get(username)));
   },
   compare: compareSingleValue((now, was) => ({ says: `has tier ${now} (was ${was})` })),
 };
@@ -45,18 +55,22 @@ const userConfiguration: Topic = {
   id: 'user-configuration',
   read: (view) =>
     ['provider', 'rotation', 'autoselect'].flatMap((kind) => {
-      const rows = inventoryOf(view, `user-${kind}s`);
+      const rows = inventoryRowsOf(view, `user-${kind}s`);
       return view.ctx.cluster.identities.flatMap(({ id, username }) => {
         if (rows === undefined || username === undefined) return [];
         const ids = rows.filter((row) => row['username'] === username).map((row) => String(row[`${kind}_id`]));
         // The name includes the username, so that lists of different users are not compared after the cluster file changes.
-        return { component: identity(id), name: `${kind} ${username}`, values: setOf(ids.filter((one) => !isTestRow(one))) };
+        return {
+          component: identityComponent(id),
+          name: `${kind} ${username}`,
+          values: namesAsValues(ids.filter((one) => !isTestRow(one))),
+        };
       });
     }),
   compare: compareSets(
     (listName) => `its own ${listName.split(' ')[0]}`,
     // A change affects the route with this id and, in a list of providers, the provider too.
-    (id, listName) => [route(id), ...(listName.startsWith('provider') ? [provider(id)] : [])],
+    (id, listName) => [routeComponent(id), ...(listName.startsWith('provider') ? [providerComponent(id)] : [])],
   ),
 };
 
@@ -64,7 +78,9 @@ const userConfiguration: Topic = {
 const declaredIdentities: Topic = {
   id: 'declared-identity',
   read: ({ ctx }) =>
-    ctx.cluster.identities.flatMap(({ id, kind, username }) => singleSighting(identity(id), kind === 'user' ? `user ${username}` : kind)),
+    ctx.cluster.identities.flatMap(({ id, kind, username }) =>
+      singleSighting(identityComponent(id), kind === 'user' ? `user ${username}` : kind),
+    ),
   compare: compareSingleValue((now, was) => ({ says: `is ${now} in the cluster file (was ${was})` })),
 };
 

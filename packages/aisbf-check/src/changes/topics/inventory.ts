@@ -7,15 +7,15 @@ import { groupBy, mapValues } from 'es-toolkit';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
 import { exchangesOf, listingsOf } from '../sources.js';
 import {
+  type ChangedEntry,
   compareFields,
   compareSets,
   compareSingleValue,
   differingEntries,
-  type Entry,
-  node,
-  provider,
-  route,
-  setOf,
+  namesAsValues,
+  nodeComponent,
+  providerComponent,
+  routeComponent,
   singleSighting,
   type Topic,
 } from '../topic.js';
@@ -42,20 +42,20 @@ const names: Topic = {
     const roots = listingsOf(view, 'root').map(({ component, json }) => ({ component, root: rootSchema.parse(json) }));
     const nodesWithRoot = new Set(roots.map(({ component: { level: nodeId } }) => nodeId));
     return kinds.flatMap(({ name, rootField, endpoint, parseListing }) => {
-      const fromRoots = roots.map(({ component, root }) => ({ component, name, values: setOf(root[rootField]) }));
+      const fromRoots = roots.map(({ component, root }) => ({ component, name, values: namesAsValues(root[rootField]) }));
       const fromListings = listingsOf(view, endpoint)
         .filter(({ component: { level: nodeId } }) => !nodesWithRoot.has(nodeId))
-        .map(({ component, json }) => ({ component, name, values: setOf([...parseListing(json).keys()]) }));
+        .map(({ component, json }) => ({ component, name, values: namesAsValues([...parseListing(json).keys()]) }));
       return [...fromRoots, ...fromListings];
     });
   },
   compare: compareSets(
     (kind) => kind,
-    (id, kind) => [kind === 'provider' ? provider(id) : route(id)],
+    (id, kind) => [kind === 'provider' ? providerComponent(id) : routeComponent(id)],
   ),
 };
 
-function describeMemberChange({ key, was, now }: Entry): string {
+function describeMemberChange({ key, was, now }: ChangedEntry): string {
   if (now === undefined) return `no longer has ${key}`;
   return was === undefined ? `now has ${key}` : `gives ${key} weight ${now} (was ${was})`;
 }
@@ -84,7 +84,7 @@ const rotations: Topic = {
       says: `${describeMemberChange(entry)} in rotation`,
       item: name,
       // A change of one member shifts traffic to or from all the others.
-      touches: [route(name), ...[entry.key, ...Object.keys(now)].map((model) => provider(providerOfModel(model)))],
+      touches: [routeComponent(name), ...[entry.key, ...Object.keys(now)].map((model) => providerComponent(providerOfModel(model)))],
     })),
 };
 
@@ -95,19 +95,19 @@ const autoselects: Topic = {
       Object.entries(autoselectsSchema.parse(json)).map(([name, { fallback, available_models }]) => ({
         component,
         name,
-        values: setOf([...available_models.map(({ model_id }) => model_id), ...(fallback ? [`fallback ${fallback}`] : [])]),
+        values: namesAsValues([...available_models.map(({ model_id }) => model_id), ...(fallback ? [`fallback ${fallback}`] : [])]),
       })),
     ),
   compare: (was, now, name) =>
     differingEntries(was, now).map((entry) => ({
       says: `${describeMemberChange(entry)} in autoselect`,
       item: name,
-      touches: [route(name)],
+      touches: [routeComponent(name)],
     })),
 };
 
 /** Removes the credentials and the query from a URL, because they may hold an API key. */
-export const withoutKeys = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
+export const withoutUrlSecrets = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
 
 const providers: Topic = {
   id: 'providers',
@@ -116,11 +116,15 @@ const providers: Topic = {
       [...view.ctx.contract.providersOf(json)].map(([name, { endpoint, type }]) => ({
         component,
         name,
-        values: { endpoint: withoutKeys(endpoint), type },
+        values: { endpoint: withoutUrlSecrets(endpoint), type },
       })),
     ),
   compare: (was, now, name) =>
-    compareFields(was, now).map((difference) => ({ ...difference, says: `calls provider ${name} with`, touches: [provider(name)] })),
+    compareFields(was, now).map((difference) => ({
+      ...difference,
+      says: `calls provider ${name} with`,
+      touches: [providerComponent(name)],
+    })),
 };
 
 /** Models are compared per provider. A node lists no model of a provider until it has fetched that provider's list, and that is not a change. */
@@ -131,11 +135,11 @@ const models: Topic = {
       const { contract } = view.ctx;
       const ids = contract.modelIdsOf(json).filter((id) => contract.parseModel(id)?.kind === 'provider');
       const idsByProvider = groupBy(ids, (id) => `${providerOfModel(id)}/`);
-      return Object.entries(idsByProvider).map(([name, modelIds]) => ({ component, name, values: setOf(modelIds) }));
+      return Object.entries(idsByProvider).map(([name, modelIds]) => ({ component, name, values: namesAsValues(modelIds) }));
     }),
   compare: compareSets(
     () => 'model',
-    (id) => [provider(providerOfModel(id))],
+    (id) => [providerComponent(providerOfModel(id))],
   ),
 };
 
@@ -155,9 +159,13 @@ const providerUse: Topic = {
       const providerId = request.factors.provider;
       if (to.kind !== 'node' || chat?.kind !== 'direct' || providerId === undefined) return [];
       const { code: chatResult } = interpretation.meaning;
-      return chatResult in TEXT_BY_CHAT_RESULT ? singleSighting(node(to.id), chatResult, providerId) : [];
+      return chatResult in TEXT_BY_CHAT_RESULT ? singleSighting(nodeComponent(to.id), chatResult, providerId) : [];
     }),
-  compare: compareSingleValue((now, _, name) => ({ says: TEXT_BY_CHAT_RESULT[now] ?? now, item: name, touches: [provider(name)] })),
+  compare: compareSingleValue((now, _, name) => ({
+    says: TEXT_BY_CHAT_RESULT[now] ?? now,
+    item: name,
+    touches: [providerComponent(name)],
+  })),
 };
 
 export const inventoryTopics = [release, names, rotations, autoselects, providers, models, providerUse];

@@ -5,25 +5,25 @@
  */
 
 import { countBy, mapValues, sumBy } from 'es-toolkit';
-import { addressOf } from '../../cluster-file/addresses.js';
+import { normalizedAddress } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { methodOrder } from '../../contracts/dashboard.js';
 import type { ErrorClass, Observation } from '../../model/observation.js';
-import { exchangesOf, isWatch, probesBy, targetOf } from '../sources.js';
+import { exchangesOf, groupProbesByComponent, isRedisMonitor, targetOf } from '../sources.js';
 import {
   BALANCER,
+  type ChangedEntry,
   compareSingleValue,
   differingEntries,
-  type Entry,
-  EVERYTHING,
-  node,
+  nodeComponent,
   type Sighting,
   singleSighting,
   type Topic,
   type Values,
+  WHOLE_CLUSTER,
 } from '../topic.js';
 
-function describeDeclarationChange({ was, now }: Entry): string {
+function describeDeclarationChange({ was, now }: ChangedEntry): string {
   if (now === undefined) return 'is no longer in the cluster file';
   return was === undefined ? 'is new in the cluster file' : `is ${now} in the cluster file (was ${was})`;
 }
@@ -31,18 +31,18 @@ function describeDeclarationChange({ was, now }: Entry): string {
 /** If more nodes than this have a new address, the addresses are left out so that the nodes share one line. Pods move at every rollout. */
 const MAX_ADDRESSES = 2;
 
-const hasMoved = ({ was, now }: Entry): boolean => was !== undefined && now !== undefined;
+const hasMoved = ({ was, now }: ChangedEntry): boolean => was !== undefined && now !== undefined;
 
 const declaredNodes: Topic = {
   id: 'nodes',
   read: ({ ctx }) => [
-    { component: EVERYTHING, values: Object.fromEntries(ctx.cluster.nodes.map(({ id, url }) => [id, `at ${addressOf(url)}`])) },
+    { component: WHOLE_CLUSTER, values: Object.fromEntries(ctx.cluster.nodes.map(({ id, url }) => [id, `at ${normalizedAddress(url)}`])) },
   ],
   compare(was, now) {
     const entries = differingEntries(was, now);
     const omitAddresses = entries.filter(hasMoved).length > MAX_ADDRESSES;
     return entries.map((entry) => ({
-      component: node(entry.key),
+      component: nodeComponent(entry.key),
       says: omitAddresses && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
     }));
   },
@@ -78,9 +78,9 @@ function presenceIn(probes: readonly Observation[]): string | undefined {
 const presence: Topic = {
   id: 'presence',
   read: (view) =>
-    probesBy(view, targetOf).flatMap(({ component, probes }) =>
+    groupProbesByComponent(view, targetOf).flatMap(({ component, probes }) =>
       // The background monitor of Redis (`isRedisMonitor`) has a result even if Redis is down.
-      singleSighting(component, presenceIn(probes.filter((probe) => !isWatch(probe)))),
+      singleSighting(component, presenceIn(probes.filter((probe) => !isRedisMonitor(probe)))),
     ),
   compare: compareSingleValue((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
 };
@@ -89,12 +89,12 @@ const presence: Topic = {
  * Detects restarts. Nodes report neither a start time nor a process id, but each process lists the methods in its `Allow` header
  * in one of 120 orders, which serves as a fingerprint.
  */
-export const processes: Topic = {
+export const nodeRestartTopic: Topic = {
   id: 'process',
   read: (view) =>
     exchangesOf(view).flatMap(({ request: { to, path }, http }) =>
       to.kind === 'node' && http !== undefined && path === view.ctx.contract.dashboard.manyMethods.path
-        ? singleSighting(node(to.id), methodOrder(http, http.headers['allow']))
+        ? singleSighting(nodeComponent(to.id), methodOrder(http, http.headers['allow']))
         : [],
     ),
   compare: () => [{ says: 'restarted, or another process has its address' }],
@@ -124,7 +124,7 @@ const upstreams: Topic = {
       const chance = (totalOfRunWithUpstream / (totalBefore + total)) ** requestsToUpstream;
       const says = `${now === undefined ? 'no longer' : 'now'} sends requests to`;
       return chance < MAX_CHANCE
-        ? { says, item: `${key} (${now ?? 0} of ${total}, was ${was ?? 0} of ${totalBefore})`, touches: [node(key)] }
+        ? { says, item: `${key} (${now ?? 0} of ${total}, was ${was ?? 0} of ${totalBefore})`, touches: [nodeComponent(key)] }
         : [];
     });
   },
@@ -132,7 +132,7 @@ const upstreams: Topic = {
 
 /** Returns an empty sighting for each node or balancer (`entry`) with a plain HTTP URL, so that a switch to or from TLS is a change. */
 const withoutTls = ({ nodes, entry }: Cluster): readonly Sighting[] =>
-  [...nodes.map(({ id, url }) => ({ component: node(id), url })), { component: BALANCER, url: entry?.url }]
+  [...nodes.map(({ id, url }) => ({ component: nodeComponent(id), url })), { component: BALANCER, url: entry?.url }]
     .filter(({ url }) => url?.startsWith('http:'))
     .map(({ component }) => ({ component, values: {} }));
 

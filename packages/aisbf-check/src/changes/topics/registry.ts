@@ -1,9 +1,9 @@
 import type { Topic } from '../topic.js';
 import { identityTopics } from './identities.js';
 import { inventoryTopics } from './inventory.js';
-import { memberTopics, processes } from './members.js';
+import { memberTopics, nodeRestartTopic } from './members.js';
 import { settingTopics } from './settings.js';
-import { speed } from './speed.js';
+import { latencyTopic } from './speed.js';
 import { storeTopics } from './stores.js';
 
 /**
@@ -16,6 +16,6 @@ export const allTopics: readonly Topic[] = [
   ...identityTopics,
   ...inventoryTopics,
   ...settingTopics,
-  processes,
-  speed,
+  nodeRestartTopic,
+  latencyTopic,
 ];

@@ -4,10 +4,20 @@
  * then `says`, then `item`. `touches` lists other components that the change affects.
  */
 
-import { casesOf, count, failedWith, passed, type ResultCode, text } from '../../judge/result-queries.js';
+import { casesOfCheck, dataNumber, dataString, failedWith, isPassedCase, type ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { BALANCER, compareSingleValue, identity, MYSQL, node, REDIS, setting, singleSighting, type Topic } from '../topic.js';
+import {
+  BALANCER,
+  compareSingleValue,
+  identityComponent,
+  MYSQL,
+  nodeComponent,
+  REDIS,
+  settingComponent,
+  singleSighting,
+  type Topic,
+} from '../topic.js';
 
 type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
@@ -15,17 +25,17 @@ type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
-    casesOf(view, check).flatMap((result) => {
+    casesOfCheck(view, check).flatMap((result) => {
       const { cell: testCase } = result;
       if (testCase.node === undefined || testCase.part !== part) return [];
-      return singleSighting(node(testCase.node), valueIn(result, view), nameIn?.(result, view));
+      return singleSighting(nodeComponent(testCase.node), valueIn(result, view), nameIn?.(result, view));
     });
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
 const yesUnless =
   (...codes: readonly ResultCode[]): ReadValue =>
   (result) => {
-    if (passed(result)) return 'yes';
+    if (isPassedCase(result)) return 'yes';
     return failedWith(result, ...codes) ? 'no' : undefined;
   };
 
@@ -43,13 +53,13 @@ const prefix: Topic = {
   read: fromResults({ check: 'shared-cache', part: 'write' }, (result, { ctx }) => {
     if (failedWith(result, 'key-nowhere')) return 'nowhere in the shared Redis';
     // The result names the prefix only if it is unexpected. Otherwise, a TTL shows that the key was found under the declared prefix.
-    const declaredPrefix = count(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix;
-    const found = text(result, 'foundUnder') ?? declaredPrefix;
+    const declaredPrefix = dataNumber(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix;
+    const found = dataString(result, 'foundUnder') ?? declaredPrefix;
     return found === undefined ? undefined : `under "${found}"`;
   }),
   compare: compareSingleValue((now, was) => ({
     says: `keeps responses ${now} (was ${was})`,
-    touches: [REDIS, setting('response_cache.redis_key_prefix')],
+    touches: [REDIS, settingComponent('response_cache.redis_key_prefix')],
   })),
 };
 
@@ -59,12 +69,12 @@ const MAX_AGE_SECONDS = 60;
 const ttl: Topic = {
   id: 'cache-ttl',
   read: fromResults({ check: 'shared-cache', part: 'write' }, (result) => {
-    const ttlSeconds = count(result, 'ttl');
+    const ttlSeconds = dataNumber(result, 'ttl');
     return ttlSeconds > 0 ? String(ttlSeconds) : undefined;
   }),
   compare: compareSingleValue((now, was) =>
     Math.abs(Number(now) - Number(was)) > MAX_AGE_SECONDS
-      ? { says: `keeps responses for about ${roughly(now)} s (was ${roughly(was)} s)`, touches: [setting('response_cache.ttl')] }
+      ? { says: `keeps responses for about ${roughly(now)} s (was ${roughly(was)} s)`, touches: [settingComponent('response_cache.ttl')] }
       : undefined,
   ),
 };
@@ -76,9 +86,9 @@ const roughly = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 1
 const otherEnvironments: Topic = {
   id: 'neighbour-prefix',
   read: (view) =>
-    casesOf(view, 'prefix-isolation').flatMap((result) => {
-      const environment = text(result, 'environment');
-      return environment === undefined ? [] : singleSighting({ factor: 'environment', level: environment }, text(result, 'prefix'));
+    casesOfCheck(view, 'prefix-isolation').flatMap((result) => {
+      const environment = dataString(result, 'environment');
+      return environment === undefined ? [] : singleSighting({ factor: 'environment', level: environment }, dataString(result, 'prefix'));
     }),
   compare: compareSingleValue((now, was) => ({ says: `keeps responses under "${now}" (was under "${was}")` })),
 };
@@ -86,7 +96,7 @@ const otherEnvironments: Topic = {
 const authentication: Topic = {
   id: 'authentication',
   read: fromResults({ check: 'identities', part: 'no-token' }, yesUnless('let-in')),
-  compare: compareYesOrNo('requires a token', setting('auth.enabled')),
+  compare: compareYesOrNo('requires a token', settingComponent('auth.enabled')),
 };
 
 const tokens: Topic = {
@@ -95,7 +105,7 @@ const tokens: Topic = {
   compare: compareSingleValue((now, _, name) => ({
     says: `${now === 'yes' ? 'now' : 'no longer'} accepts the token of`,
     item: name,
-    touches: [identity(name)],
+    touches: [identityComponent(name)],
   })),
 };
 
@@ -109,9 +119,9 @@ const sessions: Topic = {
 const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
-    casesOf(view, 'request-size').flatMap((result) => {
+    casesOfCheck(view, 'request-size').flatMap((result) => {
       const { cell: testCase } = result;
-      const component = testCase.node === undefined ? BALANCER : node(testCase.node);
+      const component = testCase.node === undefined ? BALANCER : nodeComponent(testCase.node);
       const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
       return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
     }),

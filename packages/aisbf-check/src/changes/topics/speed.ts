@@ -5,8 +5,8 @@ import type { Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { needsTokenLookup } from '../../patterns/series.js';
-import { probesBy, targetOf } from '../sources.js';
-import { provider, type Topic, type Values } from '../topic.js';
+import { groupProbesByComponent, targetOf } from '../sources.js';
+import { providerComponent, type Topic, type Values } from '../topic.js';
 
 /** With fewer responses, a component's latency is not evaluated. */
 const MIN_RESPONSES = 5;
@@ -20,7 +20,7 @@ function measuredComponent(request: ProbeRequest): Suspect | undefined {
   if (request.kind !== 'http') return undefined;
   if (request.method === 'GET') return targetOf(request);
   const { provider: providerId } = request.factors;
-  return request.to.kind === 'node' && providerId !== undefined ? provider(providerId) : undefined;
+  return request.to.kind === 'node' && providerId !== undefined ? providerComponent(providerId) : undefined;
 }
 
 function timeOf({ outcome }: Observation): number | undefined {
@@ -80,10 +80,10 @@ function isClearlySlower(latencies: Values, other: Values, prefix: string): bool
 }
 
 /** Detects a change in latency between 2 runs: 90% of the responses of one run take several times the median of the other. */
-export const speed: Topic = {
+export const latencyTopic: Topic = {
   id: 'speed',
   read: (view) =>
-    probesBy(view, componentResolverFor(view))
+    groupProbesByComponent(view, componentResolverFor(view))
       .map(({ component, probes }) => ({ component, values: latencyStatistics(view, probes) }))
       .filter(({ values }) => Object.keys(values).length > 0),
   compare(was, now) {

@@ -5,27 +5,27 @@
 
 import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/database-state/requests.js';
-import { casesOf, texts } from '../../judge/result-queries.js';
+import { casesOfCheck, dataStrings } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
-import { inventoryOf, rowsOf } from '../sources.js';
+import { inventoryRowsOf, rowsOf } from '../sources.js';
 import {
   compareFields,
   compareSets,
   compareSingleValue,
   differingEntries,
   MYSQL,
-  provider,
+  namesAsValues,
+  providerComponent,
   REDIS,
-  setOf,
-  setting,
+  settingComponent,
   singleSighting,
   type Topic,
   type Values,
 } from '../topic.js';
 
-const ACCOUNT = setting('database.mysql_user');
+const ACCOUNT = settingComponent('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
 /** Returns the result of a `SHOW VARIABLES` or `SHOW STATUS` request of the run, by lower-case name. */
@@ -35,7 +35,7 @@ export function variablesOf({ seen: observationsByKey }: RunView, { key }: SqlRe
 }
 
 /** Returns the fields of the last INFO response that the run's background monitor (`watch`) got from Redis. */
-export function infoOf({ record }: RunView): Values {
+export function redisInfoOf({ record }: RunView): Values {
   const infos = record.observations.map(({ outcome }) => {
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'redis') return undefined;
     return outcome.answer.watch?.said?.now;
@@ -59,7 +59,7 @@ const variables: Topic = {
   read: (view) =>
     [
       { component: MYSQL, values: variablesOf(view, settingsRequest) },
-      { component: REDIS, values: pick(infoOf(view), REDIS_FIELDS) },
+      { component: REDIS, values: pick(redisInfoOf(view), REDIS_FIELDS) },
     ].filter(({ values }) => Object.keys(values).length > 0),
   compare: compareFields,
 };
@@ -85,7 +85,7 @@ const mysqlServer: Topic = {
 
 const redisServer: Topic = {
   id: 'redis-server',
-  read: (view) => singleSighting(REDIS, infoOf(view)['run_id']),
+  read: (view) => singleSighting(REDIS, redisInfoOf(view)['run_id']),
   compare: () => [RESTARTED],
 };
 
@@ -102,7 +102,7 @@ const columns: Topic = {
       return request.params.map((table) => ({
         component: MYSQL,
         name: String(table),
-        values: setOf(rows.filter(({ t }) => t === table).map(({ t, c }) => `${t}.${c}`)),
+        values: namesAsValues(rows.filter(({ t }) => t === table).map(({ t, c }) => `${t}.${c}`)),
       }));
     }),
   compare: compareSets(() => 'column'),
@@ -111,8 +111,8 @@ const columns: Topic = {
 const visibleSchemas: Topic = {
   id: 'visible-schemas',
   read: (view) =>
-    casesOf(view, 'shared-database').flatMap((result) =>
-      singleSighting(MYSQL, texts(result, 'schemas').toSorted().join(', ') || undefined),
+    casesOfCheck(view, 'shared-database').flatMap((result) =>
+      singleSighting(MYSQL, dataStrings(result, 'schemas').toSorted().join(', ') || undefined),
     ),
   compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [ACCOUNT] })),
 };
@@ -136,13 +136,13 @@ const disabledProviders: Topic = {
   read(view) {
     // Providers that are disabled for all users have no `user_id`. Without that inventory, the `enabled` flag of each provider is used.
     const ids =
-      inventoryOf(view, 'disabled-providers')?.flatMap(({ user_id, provider_id }) => (user_id ? [] : String(provider_id))) ??
-      inventoryOf(view, 'providers')?.flatMap(({ name, enabled }) => (Number(enabled) === 1 ? [] : String(name)));
-    return ids === undefined ? [] : [{ component: MYSQL, values: setOf(ids) }];
+      inventoryRowsOf(view, 'disabled-providers')?.flatMap(({ user_id, provider_id }) => (user_id ? [] : String(provider_id))) ??
+      inventoryRowsOf(view, 'providers')?.flatMap(({ name, enabled }) => (Number(enabled) === 1 ? [] : String(name)));
+    return ids === undefined ? [] : [{ component: MYSQL, values: namesAsValues(ids) }];
   },
   compare: (was, now) =>
     differingEntries(was, now).map((entry) => ({
-      component: provider(entry.key),
+      component: providerComponent(entry.key),
       says: `is ${entry.now === undefined ? 'no longer' : 'now'} disabled in MySQL`,
     })),
 };

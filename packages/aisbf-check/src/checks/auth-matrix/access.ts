@@ -8,7 +8,7 @@ import { type AccessRule, accessRule, type Caller, type EndpointClass } from '..
 import type { Bearer, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf, userIdentities } from '../core/nodes.js';
-import { asIdentity, asNobody, emptyChat, getRequest, tokenProbe, toNode } from '../probes/http.js';
+import { asIdentity, asNobody, emptyChatRequest, getRequest, tokenProbe, toNode } from '../probes/http.js';
 
 /** A caller in the access matrix: a declared identity, a client without a token (`nobody`), or one with a made-up token (`stranger`). */
 export interface Client {
@@ -28,7 +28,7 @@ const asClient = (identity: Identity): Client => ({ caller: identity.kind, beare
 const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identities.map(asClient), WITHOUT_TOKEN, WITH_WRONG_TOKEN];
 
 /** Returns the `part` that identifies this caller and endpoint class in a test case. */
-export const partOf = ({ caller }: Client, endpoint: EndpointClass): string =>
+export const accessPartName = ({ caller }: Client, endpoint: EndpointClass): string =>
   caller === 'nobody' || caller === 'stranger' ? `${PART_PREFIXES[caller]}-${endpoint}` : endpoint;
 
 /** `global` endpoints belong to no user. `own` ones have the caller's username in their path, and `user` and `another` ones someone else's. */
@@ -74,9 +74,9 @@ function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Ac
   const to = toNode(node);
   const { bearer } = client;
   const { contract } = ctx;
-  if (name === undefined) return endpoint === 'global' ? tokenProbe(ctx, to, bearer) : emptyChat(to, bearer, contract.chatPath());
+  if (name === undefined) return endpoint === 'global' ? tokenProbe(ctx, to, bearer) : emptyChatRequest(to, bearer, contract.chatPath());
   if (endpoint === 'own-mcp') return getRequest(ctx, { to, bearer, path: contract.mcpPath(name) });
-  if (endpoint.endsWith('-chat')) return emptyChat(to, bearer, contract.chatPath(name));
+  if (endpoint.endsWith('-chat')) return emptyChatRequest(to, bearer, contract.chatPath(name));
   return getRequest(ctx, { to, bearer, path: contract.userProbe(name).path });
 }
 
@@ -100,7 +100,7 @@ export function accessOf(ctx: CheckContext, identity: string | undefined, part: 
   const known = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
   const candidates = known === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(known)];
   for (const client of candidates) {
-    const endpoint = ENDPOINT_CLASSES.find((endpointClass) => partOf(client, endpointClass) === part);
+    const endpoint = ENDPOINT_CLASSES.find((endpointClass) => accessPartName(client, endpointClass) === part);
     if (endpoint !== undefined) return accessFor(ctx, client, endpoint);
   }
   return undefined;

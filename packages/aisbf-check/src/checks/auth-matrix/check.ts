@@ -2,7 +2,7 @@ import { type Check, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
-import { accessMatrix, accessOf, partOf } from './access.js';
+import { accessMatrix, accessOf, accessPartName } from './access.js';
 import { judgeAccess } from './judge-access.js';
 import type { AuthMatrixKind } from './kind.js';
 
@@ -28,7 +28,7 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   cells: (ctx) => {
     const pairs = accessMatrix(ctx).map(({ client, endpoint }) => ({
       ...(client.identity === undefined ? {} : { identity: client.identity.id }),
-      part: partOf(client, endpoint),
+      part: accessPartName(client, endpoint),
     }));
     return probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ check: CHECK, node: id, ...pair })));
   },

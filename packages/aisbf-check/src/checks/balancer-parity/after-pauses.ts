@@ -6,9 +6,9 @@ import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, type Responses } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { balancerRootRequest } from '../scenarios/balancer-roots.js';
-import { type RootRequest, sendRoots } from '../scenarios/root-request.js';
+import { type RootRequest, sendRootRequests } from '../scenarios/root-request.js';
 
 /** The pauses for a balancer that has already returned an error. The last one exceeds the 5 s after which common servers close an idle connection. */
 const PAUSES_MS = [1_000, 1_000, 6_000] as const;
@@ -35,20 +35,20 @@ const isBalancersError = ({ reading: { status = 0, author } }: Exchange): boolea
 /** Returns the time that is left of `observeMs`, the period in which a run that may send chats (`spends`) keeps watching the nodes. */
 function remainingIdleMs(ctx: CheckContext, responses: Responses): number {
   const lastMs = Math.max(0, ...[...responses.all()].map(({ atMs, durationMs }) => atMs + durationMs));
-  return allowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastMs : 0;
+  return isEffectAllowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastMs : 0;
 }
 
 /**
  * Requests `GET /` through the balancer after idle periods. A balancer that keeps idle connections open for longer than its nodes do fails
  * only then. This adds no time to the run, unless the balancer has already returned an error.
  */
-export function* rootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
+export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
   // Waits until the other checks have sent their requests.
   const responses = yield* afterAll();
   const hasReturnedError = httpExchanges(responses.all()).some(isBalancersError);
   const sent: RootRequest[] = [];
   const sendRound = function* (roundIndex: number, pauseMs: number): Judging<void> {
-    sent.push(...(yield* sendRoots(ctx, roundOf(ctx, roundIndex, pauseMs))));
+    sent.push(...(yield* sendRootRequests(ctx, roundOf(ctx, roundIndex, pauseMs))));
   };
   if (hasReturnedError) {
     for (const [roundIndex, pauseMs] of PAUSES_MS.entries()) yield* sendRound(roundIndex, pauseMs);

@@ -1,14 +1,14 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
-import { notApplicable, undeclared, withData } from '../core/results.js';
+import { notApplicable, skippedForMissingSetting, withData } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { balancerRoots, directRoots } from '../scenarios/balancer-roots.js';
-import { areValidatedInFront } from '../scenarios/closed-root.js';
+import { balancerRootRequests, directRootRequests } from '../scenarios/balancer-roots.js';
+import { areValidatedByGateway } from '../scenarios/closed-root.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery } from '../scenarios/delivery.js';
 import { freshClientRoots } from '../scenarios/fresh-clients.js';
-import { originsOf, rootTraffic } from '../scenarios/root-traffic.js';
-import { requestsAfterPauses, rootsAfterPauses } from './after-pauses.js';
+import { sendRootTraffic, withServingNodes } from '../scenarios/root-traffic.js';
+import { requestsAfterPauses, sendRootsAfterPauses } from './after-pauses.js';
 import { maxDelayRequests, withDelayPattern } from './delays.js';
 import type { BalancerParityKind } from './kind.js';
 import { judgeReach } from './reach.js';
@@ -31,7 +31,7 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable({ cluster }) {
-    if (cluster.entry === undefined) return noneDeclared('entry');
+    if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
   // The check needs no permissions.
@@ -45,19 +45,22 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   sharesCost: () => 'all',
   worstCase(_testCase, ctx) {
     const direct = probedNodes(ctx.cluster).reduce(
-      (sum, { id }) => sum + directRoots(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
+      (sum, { id }) => sum + directRootRequests(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
       DELIVERY_REQUESTS + maxDelayRequests(ctx),
     );
     // The balancer's requests count twice: if it blocks `GET /`, they are repeated as empty chats.
-    return { requests: 2 * balancerRoots(ctx).length + freshClientRoots(ctx).length + requestsAfterPauses(ctx) + direct, completions: 0 };
+    return {
+      requests: 2 * balancerRootRequests(ctx).length + freshClientRoots(ctx).length + requestsAfterPauses(ctx) + direct,
+      completions: 0,
+    };
   },
   *judge({ node }, ctx) {
-    const traffic = yield* rootTraffic(ctx, undefined);
+    const traffic = yield* sendRootTraffic(ctx, undefined);
     // `closedRoot` is set if the balancer blocks `GET /`. Chats without messages are sent instead, which needs a declared user.
     if (traffic.closedRoot !== undefined && traffic.sent.length === 0)
-      return undeclared('user', ROOT_BLOCKED_REASON, [traffic.closedRoot.request.key]);
+      return skippedForMissingSetting('user', ROOT_BLOCKED_REASON, [traffic.closedRoot.request.key]);
     // If the balancer rejects those empty chats itself, they never reach a node.
-    if (traffic.closedRoot !== undefined && areValidatedInFront(traffic.sent, traffic.closedRoot))
+    if (traffic.closedRoot !== undefined && areValidatedByGateway(traffic.sent, traffic.closedRoot))
       return notApplicable(
         'inconclusive',
         EMPTY_CHAT_BLOCKED_REASON,
@@ -75,8 +78,8 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     // `withDelayPattern` also examines the other checks' traffic through the balancer for late responses.
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     // Some balancers fail only on connections that have been idle.
-    const afterPauses = yield* rootsAfterPauses(ctx);
-    const requestsWithOrigins = originsOf(traffic.prints, afterPauses);
+    const afterPauses = yield* sendRootsAfterPauses(ctx);
+    const requestsWithOrigins = withServingNodes(traffic.prints, afterPauses);
     const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithOrigins });
     return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
   },

@@ -9,16 +9,16 @@ import { type Exchange, hasResponse, httpExchanges } from '../../contracts/excha
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Delay, delayPatternOf } from '../../patterns/delay-pattern.js';
-import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
+import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import type { Sample } from '../../patterns/sample.js';
-import { seriesOf } from '../../patterns/series.js';
+import { groupRequestsBySite } from '../../patterns/series.js';
 import { SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, withData } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { lateReadIn, maxRepeatedReads, repeatFailed, repeatLate } from '../scenarios/repeated-reads.js';
+import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../scenarios/repeated-reads.js';
 import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
 
@@ -35,7 +35,7 @@ const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.ser
 
 /** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
 function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
-  const lateNodes = new Set(lateAlone(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
+  const lateNodes = new Set(lateWhileOthersFast(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
   const [node] = lateNodes;
   const [fromNode, fromOtherNodes] = partition(samples, (sample) => nodeOf(sample) === node);
   const isOnlyOneNodeLate = node !== undefined && lateNodes.size === 1 && fromOtherNodes.length > 0;
@@ -64,11 +64,11 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
   const balanced = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
   // A series holds the requests to one target (`site`).
-  const balancerSeries = seriesOf(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer'));
+  const balancerSeries = groupRequestsBySite(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer'));
   const samples = balancerSeries?.samples ?? [];
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
     // The repetitions do not change this result. The diagnosis uses them later to find a pattern in the failures.
-    yield* repeatFailed(ctx, { kind: 'balancer' }, samples, reads);
+    yield* repeatFailedRead(ctx, { kind: 'balancer' }, samples, reads);
     return result;
   }
   const nodes = controlNodes(ctx).map(({ id }) => toNode(id));
@@ -77,13 +77,15 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const unexplained = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
   const wasRateLimited = balanced.some(({ admission }) => admission?.limited);
   if (nodes.length === 0 || wasRateLimited) return result;
-  const lateRead = lateReadIn(unexplained, direct);
+  const lateRead = slowReadToRepeat(unexplained, direct);
   if (lateRead === undefined) return result;
-  const delay = yield* repeatLate(ctx, lateRead, nodes, delayIn);
+  const delay = yield* repeatSlowRead(ctx, lateRead, nodes, delayIn);
   if (delay === undefined) return result;
   const { pattern, ms, late, detail } = delay;
   // A few pauses may hit the same node by chance. If earlier pauses involved several nodes, no node is named.
-  const nodesWithEarlierPauses = new Set(lateAlone(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []));
+  const nodesWithEarlierPauses = new Set(
+    lateWhileOthersFast(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []),
+  );
   const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
   const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
   const evidence = late.map(({ key }) => key);

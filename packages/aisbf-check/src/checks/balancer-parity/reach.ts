@@ -5,14 +5,14 @@
  */
 
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { fail, notApplicable, pass, undeclared, unknown } from '../core/results.js';
-import { nodeRoot, requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
-import { freshClients, isAffinityByToken } from '../scenarios/fresh-clients.js';
+import { fail, notApplicable, pass, skippedForMissingSetting, unknown } from '../core/results.js';
+import { nodeRootRequest, requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
+import { isAffinityByToken, probeAsFreshClients } from '../scenarios/fresh-clients.js';
 import type { BalancedRequest, RootTraffic } from '../scenarios/root-traffic.js';
 import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult, tally } from './tally.js';
@@ -24,7 +24,7 @@ const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names
  * client to one node by address, header or path, and such affinity is not a fault.
  */
 function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
-  const otherClientRequests = yield* freshClients(ctx, undefined);
+  const otherClientRequests = yield* probeAsFreshClients(ctx, undefined);
   const all = [...traffic.balanced, ...otherClientRequests];
   const evidence = all.map(({ request }) => request.key);
   const servingNodes = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
@@ -47,7 +47,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
   }
   // Without an upstream header, identical responses may come from one node or from all of them.
   if (reachedNodes.length === 0)
-    return undeclared('upstreamHeader', `only one node was seen to respond, so ${node} is not judged`, evidence);
+    return skippedForMissingSetting('upstreamHeader', `only one node was seen to respond, so ${node} is not judged`, evidence);
   if (reachedNodes.length === 1) {
     const reason = `${affinityText}, and so did those of other clients sent from here: affinity or a standby looks like this, so ${node} is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
@@ -62,7 +62,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
 }
 
 /** Counts the requests that reached each node. It is computed once, because the test cases of all nodes need the same counts. */
-const countReachedNodes = oncePer(({ balanced }: RootTraffic) => ({
+const countReachedNodes = memoizePerObject(({ balanced }: RootTraffic) => ({
   evidence: balanced.map(({ request }) => request.key),
   reached: tally(balanced.flatMap(({ served }) => served?.node ?? [])),
 }));
@@ -77,7 +77,7 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   // Without an upstream header, a node can be recognized only if its response differs from those of all other nodes.
   const isInferred = !hasUpstreamHeader && unique.has(node);
   if (!isHeaderDeclared && !isInferred)
-    return undeclared('upstreamHeader', 'cannot identify the upstream: no header names it, and all nodes respond alike');
+    return skippedForMissingSetting('upstreamHeader', 'cannot identify the upstream: no header names it, and all nodes respond alike');
   const { evidence, reached } = countReachedNodes(traffic);
   const data = { requests: balanced.length, reached, by: isInferred ? 'effect' : 'header' };
   const inferred = isInferred ? INFERRED_NOTE : '';
@@ -89,7 +89,7 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   if (maybeNodes.size > 0) {
     const upstreams = [...maybeNodes].toSorted();
     const reason = `cannot identify the upstream: the balancer names ${upstreams.join(', ')}, and no node in the cluster file has that name`;
-    return undeclared('upstream', reason, evidence, { upstreams });
+    return skippedForMissingSetting('upstream', reason, evidence, { upstreams });
   }
   const respondsDirectly = direct.get(node)?.[0]?.http !== undefined;
   const isNormalResponse = ({ http, verdict: failure, isForeign }: BalancedRequest) =>
@@ -98,14 +98,15 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   // A cache in the balancer responds like a node but names no upstream. The requests of other clients use URLs that are not cached.
   const mayBeCached = !isInferred && balanced.every(isNormalResponse) && !balanced.every(namesUpstream);
   if (mayBeCached && respondsDirectly) {
-    const otherClientRequests = yield* freshClients(ctx, undefined);
+    const otherClientRequests = yield* probeAsFreshClients(ctx, undefined);
     const named = otherClientRequests.filter(namesUpstream);
     if (named.length >= requestsToReachAllNodes(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
   }
   if (!hasUpstreamHeader && !isInferred) return inconclusive('header-missing', 'no response through the balancer names its upstream');
   if (isInferred && balanced.every(({ http, isForeign }) => http === undefined || isForeign))
     return inconclusive('no-node-answered', 'no node responded through the balancer');
-  if (!respondsDirectly) return inconclusive('node-does-not-answer', `${node} does not respond directly either`, [nodeRoot(ctx, node).key]);
+  if (!respondsDirectly)
+    return inconclusive('node-does-not-answer', `${node} does not respond directly either`, [nodeRootRequest(ctx, node).key]);
   // Responses that the balancer generated itself did not reach any node.
   const forwarded = balanced.filter(({ http, isForeign }) =>
     isInferred ? http !== undefined && !isForeign : http?.servedBy !== undefined,

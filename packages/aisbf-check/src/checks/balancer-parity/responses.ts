@@ -4,14 +4,14 @@
  */
 
 import type { TestResult } from '../../model/test-result.js';
-import { FEWEST_SLOW, slownessOf } from '../../patterns/slowness.js';
+import { detectConstantSlowness, MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, pass, unknown, withData } from '../core/results.js';
 import { requestsToReachAllNodes } from '../scenarios/balancer-roots.js';
 import type { RootRequest } from '../scenarios/root-request.js';
 import type { BalancedRequest, RootTraffic } from '../scenarios/root-traffic.js';
-import { compareWithNodes, rateOf } from './comparison.js';
+import { compareWithNodes, failureRateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult, tally } from './tally.js';
 
@@ -24,7 +24,7 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
   return Object.fromEntries(
     names.map((name) => {
       const requests = balanced.filter(({ served }) => served?.node === name);
-      const { failed, of } = rateOf(requests);
+      const { failed, of } = failureRateOf(requests);
       // `effect` means that the node was recognized by the content of its response, not by a header.
       const isInferred = requests.some(({ served }) => served?.by === 'effect');
       return [name, isInferred ? { failed, of, by: 'effect' as const } : { failed, of }];
@@ -54,7 +54,7 @@ function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: n
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
   const balancerSpans = spansOf(balanced);
   // Has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
-  const comparisons = [...direct.values()].flatMap((sent) => slownessOf(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
+  const comparisons = [...direct.values()].flatMap((sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
   const [first] = comparisons;
   if (first === undefined || comparisons.length !== direct.size) return undefined;
   return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
@@ -62,14 +62,14 @@ function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: n
 
 /** True if there are enough responses from more than one node, so that a common delay cannot be due to a single link. */
 const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
-  balanced.length >= FEWEST_SLOW && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
+  balanced.length >= MIN_SLOW_RESPONSES && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
 
 /** Tests that every request through the balancer succeeds in time and is served by a node of the cluster file. */
 export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
   const { balanced } = traffic;
   if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
-  const { failed, of } = rateOf(balanced);
+  const { failed, of } = failureRateOf(balanced);
   const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
   if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
     return withData<BalancerParityKind>(connectionFailure, { failed, of });

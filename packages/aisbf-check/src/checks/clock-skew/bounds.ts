@@ -91,8 +91,8 @@ export const skewOf = (clock: Bounds, other: Bounds): Skew => ({
 });
 
 /** True if the clocks differ by more than `ms`, provided that neither reported a stale time. */
-export const seeminglyApart = ({ low, high }: Skew, ms: number): boolean => low > ms || high < -ms;
+export const seemToDifferByMoreThan = ({ low, high }: Skew, ms: number): boolean => low > ms || high < -ms;
 /** True if the clocks certainly differ by more than `ms`. */
-export const surelyApart = ({ sureLow, sureHigh }: Skew, ms: number): boolean => sureLow > ms || sureHigh < -ms;
+export const surelyDifferByMoreThan = ({ sureLow, sureHigh }: Skew, ms: number): boolean => sureLow > ms || sureHigh < -ms;
 /** True if the clocks differ by at most `ms`. */
-export const surelyTogether = ({ low, high }: Skew, ms: number): boolean => low >= -ms && high <= ms;
+export const surelyAgreeWithin = ({ low, high }: Skew, ms: number): boolean => low >= -ms && high <= ms;

@@ -8,7 +8,7 @@ import { probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { seeminglyApart, surelyApart, surelyTogether } from './bounds.js';
+import { seemToDifferByMoreThan, surelyAgreeWithin, surelyDifferByMoreThan } from './bounds.js';
 import { type Clock, clockRequest, clocksOf, MAX_CLOCK_REQUESTS } from './clocks.js';
 import { compareClock } from './comparison.js';
 
@@ -65,7 +65,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
     const reason = `the clock of this machine was set by ${setMs} ms while clocks were read`;
     return unknown('inconclusive', reason, evidence, { because: 'own-clock-set', setMs });
   }
-  const skewed = others.filter(({ skew }) => surelyApart(skew, max));
+  const skewed = others.filter(({ skew }) => surelyDifferByMoreThan(skew, max));
   const [first] = skewed;
   if (first !== undefined && skewed.length * 2 >= others.length) {
     const against = skewed.map((other) => other.name);
@@ -79,12 +79,12 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
       tie: skewed.length * 2 === others.length || others.length === 1,
     });
   }
-  const possiblySkewed = others.filter(({ skew }) => seeminglyApart(skew, max)).map((other) => other.name);
+  const possiblySkewed = others.filter(({ skew }) => seemToDifferByMoreThan(skew, max)).map((other) => other.name);
   if (possiblySkewed.length * 2 >= others.length) {
     const reason = `${name} and ${possiblySkewed.join(', ')} report different times, and one may be stale because its server was blocked`;
     return unknown('inconclusive', reason, evidence, { because: 'time-may-be-old', against: possiblySkewed });
   }
-  if (!others.some(({ skew }) => surelyTogether(skew, max)))
+  if (!others.some(({ skew }) => surelyAgreeWithin(skew, max)))
     return unknown('inconclusive', `responses were too slow to read the clock of ${name} within ${max} ms`, evidence, {
       because: 'too-slow',
     });

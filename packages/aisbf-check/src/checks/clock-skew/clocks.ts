@@ -1,6 +1,6 @@
 /** Lists the clocks of a cluster and builds the requests (probes) that read them. A node's time comes from its HTTP Date header. */
 
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
@@ -24,7 +24,7 @@ export interface Clock {
 }
 
 /** Returns every clock of the cluster, in the order of the cluster file. */
-export const clocksOf = oncePer(({ cluster }: CheckContext): readonly Clock[] => [
+export const clocksOf = memoizePerObject(({ cluster }: CheckContext): readonly Clock[] => [
   ...probedNodes(cluster).map(({ id }): Clock => ({ kind: 'node', name: id })),
   ...(cluster.redis === undefined ? [] : [{ kind: 'redis', name: 'redis' } as const]),
   ...(cluster.mysql === undefined ? [] : [{ kind: 'mysql', name: 'mysql' } as const]),
@@ -46,11 +46,11 @@ export function clockRequest(ctx: CheckContext, { kind, name }: Clock, nth: numb
 }
 
 /** Returns the probes for the immediate readings after the first. */
-export const furtherReadingsOf = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
+export const immediateClockRequests = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
   Array.from({ length: MAX_READINGS - 1 }, (_, index) => clockRequest(ctx, clock, index + 1));
 
 /** Returns the probes for the delayed readings. Redis and MySQL need none, because they never report a stale time. */
-export function lateReadingsOf(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {
+export function delayedClockRequests(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {
   if (kind !== 'node') return [];
   const late = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_REFRESH_MS };
   return Array.from({ length: LATE_READINGS }, (_, nth) => getRequest(ctx, { ...late, nth: `later-${nth}` }));

@@ -1,7 +1,7 @@
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
-import { type Bounds, type Skew, seeminglyApart, skewOf, surelyTogether } from './bounds.js';
-import { type Clock, furtherReadingsOf, lateReadingsOf } from './clocks.js';
+import { type Bounds, type Skew, seemToDifferByMoreThan, skewOf, surelyAgreeWithin } from './bounds.js';
+import { type Clock, delayedClockRequests, immediateClockRequests } from './clocks.js';
 import { type AllClockReadings, type ClockReadings, collectClockReadings } from './times.js';
 
 /** The skew of a clock relative to one other clock. */
@@ -27,7 +27,7 @@ const comparisons = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): r
   );
 
 /** True if the bounds of the skew are too wide to say whether it exceeds `max` milliseconds, so that another reading helps. */
-const isUndecided = ({ skew }: Comparison, max: number): boolean => !seeminglyApart(skew, max) && !surelyTogether(skew, max);
+const isUndecided = ({ skew }: Comparison, max: number): boolean => !seemToDifferByMoreThan(skew, max) && !surelyAgreeWithin(skew, max);
 
 /** True if the clock appears to be behind (`high`), but not once a stale timestamp is allowed for (`sureHigh`). */
 const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
@@ -41,8 +41,8 @@ const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { 
 export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
   const max = ctx.cluster.limits.maxClockSkewMs;
   // Both iterators run out after a few requests. A delayed request gives the server time to refresh a stale timestamp.
-  const immediateRequests = furtherReadingsOf(ctx, clock).values();
-  const delayedRequests = lateReadingsOf(ctx, clock).values();
+  const immediateRequests = immediateClockRequests(ctx, clock).values();
+  const delayedRequests = delayedClockRequests(ctx, clock).values();
   const nextRequestFor = (others: readonly Comparison[]) => {
     if (others.some((other) => mayBeStale(other, max))) return delayedRequests.next().value;
     if (others.some((other) => isUndecided(other, max))) return immediateRequests.next().value;

@@ -5,9 +5,9 @@ import type { Observation } from '../../model/observation.js';
 import type { CheckContext } from '../core/check.js';
 import { judgeJson } from '../core/judge-json.js';
 import { afterAll, type Judging } from '../core/judging.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { type Bounds, boundsFrom } from './bounds.js';
-import { type Clock, clockRequest, clocksOf, furtherReadingsOf, lateReadingsOf } from './clocks.js';
+import { type Clock, clockRequest, clocksOf, delayedClockRequests, immediateClockRequests } from './clocks.js';
 
 /** The readings of one clock. */
 export interface ClockReadings {
@@ -45,10 +45,10 @@ function localClockAdjustmentMs(readings: readonly Observation[]): number {
  * Waits until all test cases are idle, then collects the readings of all clocks. Callers pass the number of their loop iteration (turn).
  * `sharedAcrossCases` caches the result under that number, so it is computed once for all test cases.
  */
-export const collectClockReadings = shared(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
+export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();
   const all = clocksOf(ctx).map((clock): ClockReadings => {
-    const requests = [clockRequest(ctx, clock, 0), ...furtherReadingsOf(ctx, clock), ...lateReadingsOf(ctx, clock)];
+    const requests = [clockRequest(ctx, clock, 0), ...immediateClockRequests(ctx, clock), ...delayedClockRequests(ctx, clock)];
     const observations = requests.flatMap(({ key }) => responses.get(key) ?? []);
     // A `withheld` request was skipped.
     const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');

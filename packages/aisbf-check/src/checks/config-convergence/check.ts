@@ -4,9 +4,9 @@ import { hasReloadedConfig } from '../../contracts/dashboard.js';
 import type { Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { declarationHint, noneDeclared } from '../core/declare.js';
+import { declarationHint, missingSettingReason } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
 import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../core/results.js';
 import { type ChangeRules, judgeChanges } from '../scenarios/changes.js';
@@ -15,7 +15,7 @@ import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js
 import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
 import type { ConfigConvergenceKind } from './kind.js';
 import { judgeLostChange } from './lost-change.js';
-import { MAX_ANCHORS, savesOf } from './saves.js';
+import { MAX_ANCHORS, saveAndRemoveRotation } from './saves.js';
 import { maxSeriesRequests } from './series.js';
 
 const CHECK = 'config-convergence';
@@ -42,7 +42,7 @@ const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
 });
 
 function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
-  const { lost: lostAttempts, landed: storedAttempt } = yield* savesOf(ctx, user);
+  const { lost: lostAttempts, landed: storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
   const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
   if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
   if (storedAttempt === undefined)
@@ -63,9 +63,9 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   severity: 'error',
   version: 2,
   notApplicable(ctx) {
-    if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
+    if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
-    if (writableUsers(ctx).length === 0) return noneDeclared('testUser');
+    if (writableUsers(ctx).length === 0) return missingSettingReason('testUser');
     if (dashboardTestUser(ctx) === undefined)
       return `needs the dashboard login of the dedicated test user; ${declarationHint('dashboard')}`;
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
@@ -87,7 +87,7 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   *judge({ node = '' }, ctx) {
     const user = dashboardTestUser(ctx);
     if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
-    if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
+    if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
     return yield* judgeNode(ctx, user, node);
   },
 });

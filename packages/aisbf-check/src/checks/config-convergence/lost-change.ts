@@ -4,14 +4,14 @@
  * a test result if the request got no response.
  */
 
-import { saveMeaning } from '../../contracts/dashboard.js';
+import { classifySaveResponse } from '../../contracts/dashboard.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Judging, observe } from '../core/judging.js';
 import { fail, notEvaluated, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import type { ConfigConvergenceKind } from './kind.js';
-import { lostRemoval, saveIn } from './saves.js';
+import { pollsOfLostRemoval, saveOutcomeIn } from './saves.js';
 import type { SaveSeries } from './series.js';
 
 /** Evaluates a removal that the node confirmed while the database still held the rotation after `waitedMs`. */
@@ -33,16 +33,16 @@ function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestRe
 export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
   const { anchor: node, save, stored: queryAfterSave, question: request } = series;
   const observation = yield* observe(request);
-  const removal = lostRemoval(observation);
+  const removal = pollsOfLostRemoval(observation);
   if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
-  const saveOutcome = saveIn(observation)?.made;
+  const saveOutcome = saveOutcomeIn(observation)?.made;
   const noResponse = withoutResponse(request, observation.outcome) ?? withoutResponse(save, saveOutcome);
   if (noResponse !== undefined) return noResponse;
   const evidence = [save.key, request.key];
   if (saveOutcome?.kind !== 'answered' || saveOutcome.answer.kind !== 'http')
     return unknown('inconclusive', `${save.key} did not get an HTTP response`, evidence, { because: 'foreign-answer' });
   const { status } = saveOutcome.answer;
-  const saveResult = saveMeaning(responseView(saveOutcome.answer));
+  const saveResult = classifySaveResponse(responseView(saveOutcome.answer));
   if (saveResult === 'refused' || (status !== 200 && saveResult === 'unknown'))
     return fail('unexpected-status', `${node} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
   if (saveResult === 'unknown') return fail('garbage', `${node} returned an unexpected response to a save`, evidence, { status });

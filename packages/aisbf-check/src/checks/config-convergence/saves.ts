@@ -7,10 +7,10 @@ import type { ConvergenceResponse, Observation } from '../../model/observation.j
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
 import { needMissing } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
-import { closedDashboards } from '../scenarios/closed-dashboards.js';
-import { openDashboards } from '../scenarios/open-dashboards.js';
+import { skipIfDashboardsBlocked } from '../scenarios/closed-dashboards.js';
+import { logInToDashboards } from '../scenarios/open-dashboards.js';
 import { type DashboardUser, leftoversRequest } from './dashboard-user.js';
 import { type SaveSeries, saveSeries } from './series.js';
 
@@ -32,21 +32,21 @@ const changesIn = ({ outcome }: Observation): readonly ChangeOutcome[] =>
   outcome.kind === 'answered' && outcome.answer.kind === 'convergence' ? outcome.answer.changes : [];
 
 /** Returns the outcome of the save, which is the first change of the series, or undefined if it was not attempted. */
-export const saveIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
+export const saveOutcomeIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
 
 /** Returns the result of polling the database for a change; its `shown` is set if the change appeared. All other polled targets are nodes. */
 const databasePolls = (change: ChangeOutcome | undefined): ChangeOutcome['watched'][number] | undefined =>
   change?.watched.find(({ node }) => node === undefined);
 
 /** Returns the database polls of a removal that the node confirmed but the database never showed. No node can show it either. */
-export function lostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
+export function pollsOfLostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
   const [, removal] = changesIn(observation);
   const polls = databasePolls(removal);
   return polls !== undefined && polls.shown === undefined ? polls : undefined;
 }
 
 const reachedDatabase = (observation: Observation): boolean =>
-  databasePolls(saveIn(observation))?.shown !== undefined && lostRemoval(observation) === undefined;
+  databasePolls(saveOutcomeIn(observation))?.shown !== undefined && pollsOfLostRemoval(observation) === undefined;
 
 export interface Saves {
   /** The attempts in which the save or the removal did not reach the declared database. */
@@ -59,13 +59,13 @@ export interface Saves {
  * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case
  * if no dashboard accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
  */
-export const savesOf = shared(
+export const saveAndRemoveRotation = sharedAcrossCases(
   ({ account }: DashboardUser) => account.id,
   function* (ctx: CheckContext, user): Judging<Saves> {
     const leftovers = yield* leftoversOf(user);
-    const { value: nodesWithLogin, evidence } = yield* openDashboards(ctx, user.account);
+    const { value: nodesWithLogin, evidence } = yield* logInToDashboards(ctx, user.account);
     if (nodesWithLogin.length === 0) {
-      const closedResult = yield* closedDashboards(ctx, user.account);
+      const closedResult = yield* skipIfDashboardsBlocked(ctx, user.account);
       end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, evidence));
     }
     const lost: SaveSeries[] = [];

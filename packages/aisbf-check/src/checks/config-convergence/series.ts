@@ -9,7 +9,7 @@ import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { maxPollsWithin } from '../core/retries.js';
 import { convergenceRequest } from '../probes/convergence.js';
-import { reloadRequest, removeRotation, saveRotation } from '../probes/dashboard.js';
+import { reloadRequest, removeRotationRequest, saveRotationRequest } from '../probes/dashboard.js';
 import { asIdentity, getRequest, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
 import { convergenceWindowMs } from '../scenarios/convergence.js';
@@ -75,8 +75,8 @@ export interface SaveSeries {
 export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: string, leftovers: readonly string[]): SaveSeries {
   const { account, identity } = user;
   const id = `${TEST_ROTATION_PREFIX}${digest([ctx.seed, anchor])}`;
-  const remove = (rotationId: string): HttpRequest => removeRotation(ctx, anchor, account, rotationId);
-  const save = saveRotation(ctx, anchor, account, id, { model_name: `${TEST_ROTATION_PREFIX}${ctx.seed}`, providers: [] });
+  const remove = (rotationId: string): HttpRequest => removeRotationRequest(ctx, anchor, account, rotationId);
+  const save = saveRotationRequest(ctx, anchor, account, id, { model_name: `${TEST_ROTATION_PREFIX}${ctx.seed}`, providers: [] });
   const request = convergenceRequest({
     title: `a rotation of ${identity.username ?? ''} saved on the dashboard of ${anchor}, and removed`,
     effect: 'mutates',

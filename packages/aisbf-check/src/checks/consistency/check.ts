@@ -1,5 +1,5 @@
 import type { Check } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { agreementCheck } from '../scenarios/agreement/check.js';
 import { declaredItems } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
@@ -10,5 +10,5 @@ export const consistency: Check<AgreementKind> = agreementCheck({
   title: 'every node responds to the declared consistency items as declared',
   items: (ctx) => declaredItems(ctx.cluster.consistency),
   // The reason that is shown if the cluster file lists no such request.
-  none: noneDeclared('consistency'),
+  none: missingSettingReason('consistency'),
 });

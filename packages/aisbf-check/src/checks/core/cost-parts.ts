@@ -6,10 +6,10 @@
 import type { Cost, CostPart } from './check.js';
 
 /** Returns the cost of requests that are not chats. */
-export const reads = (requests: number, sharedAs?: string): CostPart => ({ requests, completions: 0, sharedAs });
+export const costOfReads = (requests: number, sharedAs?: string): CostPart => ({ requests, completions: 0, sharedAs });
 
 /** Returns the cost of chats, each of which is a request and a completion. */
-export const chats = (completions: number, sharedAs?: string): CostPart => ({ requests: completions, completions, sharedAs });
+export const costOfChats = (completions: number, sharedAs?: string): CostPart => ({ requests: completions, completions, sharedAs });
 
 export const sumOfCosts = (costs: readonly Cost[]): Cost => ({
   requests: costs.reduce((sum, { requests }) => sum + requests, 0),

@@ -15,7 +15,7 @@ import { allChecks, checkById } from '../registry.js';
 import { sharedCache } from '../shared-cache/check.js';
 import { sharedDatabase } from '../shared-database/check.js';
 import { DECLARATIONS } from './declare.js';
-import { notEvaluated, undeclared, worst } from './results.js';
+import { notEvaluated, skippedForMissingSetting, worst } from './results.js';
 
 const FILE = {
   name: 'example',
@@ -107,7 +107,7 @@ describe('shared-database', () => {
 
 describe('the worst result', () => {
   const budget = notEvaluated('withheld', 'the budget is used up', [], { because: 'budget' });
-  const lacking = undeclared('mysql', 'no MySQL is declared');
+  const lacking = skippedForMissingSetting('mysql', 'no MySQL is declared');
 
   it('is never the one that only lacks a setting, in any order', () => {
     expect(worst([lacking, budget])).toBe(budget);

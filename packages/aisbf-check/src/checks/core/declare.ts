@@ -103,5 +103,5 @@ export const declarationOf = (key: string): Declaration | undefined => ALL_DECLA
 export const declarationHint = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
 
 /** Returns the reason why a check does not apply: `the cluster file has no MySQL; add mysql: { url: ... }`. */
-export const noneDeclared = (name: DeclarationName): string =>
+export const missingSettingReason = (name: DeclarationName): string =>
   `the cluster file has no ${DECLARATIONS[name].what}; ${declarationHint(name)}`;

@@ -5,7 +5,7 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import type { Check } from './check.js';
 import { replay } from './check-driver.js';
-import { contextAgain, isRepeat, judgeAgain } from './judge-again.js';
+import { contextForRepetition, isRepeat, judgeAgain } from './judge-again.js';
 import { type Judging, observe } from './judging.js';
 
 const ctx = context();
@@ -45,7 +45,7 @@ test('sends new requests for each repetition, which the check sees under their o
     seen.push((yield* observe(request)).question.key);
   });
   for (const nth of [2, 3]) {
-    const work = judgeAgain(check, { check: 'own' }, contextAgain(ctx, nth), nth);
+    const work = judgeAgain(check, { check: 'own' }, contextForRepetition(ctx, nth), nth);
     const { value } = replay(work, { get: () => undefined, all: () => [] }, (wanted) => {
       sent.push(wanted);
       return outcomeOf(wanted);

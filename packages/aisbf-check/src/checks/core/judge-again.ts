@@ -18,7 +18,7 @@ const REPEAT_SUFFIX = / again-\d+$/;
 export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 
 /** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
-export const contextAgain = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
+export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
 
 /** Reads and chats may be repeated. A login (a form) may not, although its effect is `read`: a node locks an account after 10 failed attempts. */
 function isRepeatable(request: ProbeRequest): boolean {

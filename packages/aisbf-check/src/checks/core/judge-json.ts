@@ -1,6 +1,6 @@
 import type { Endpoint } from '../../contracts/contract.js';
-import type { Responded } from '../../contracts/exchange.js';
-import { describeResponseBody, maybeJson, responseView } from '../../contracts/http-response.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { describeResponseBody, mayBeJsonContentType, responseView } from '../../contracts/http-response.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { fail, unknown } from './results.js';
@@ -12,7 +12,7 @@ export type JsonRead = { readonly kind: 'json'; readonly json: unknown } | { rea
 const asVerdict = (value: ProbeResult): JsonRead => ({ kind: 'verdict', verdict: value });
 
 /** Returns the JSON body if the response has status 200 and matches the optional schema. Otherwise returns a test result that says what is wrong. */
-export function judgeJson(request: HttpRequest, response: Responded<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
+export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
   const { http, reading: interpretation } = response;
   const evidence = [request.key];
   const view = responseView(http);
@@ -29,7 +29,7 @@ export function judgeJson(request: HttpRequest, response: Responded<ProbeRequest
     return asVerdict(fail('unexpected-status', reason, evidence, { status: http.status, expected: 200 }));
   }
   // Only older versions of this tool truncated long JSON bodies. In their records, such a body proves nothing about the node.
-  if (http.truncated && maybeJson(view.contentType))
+  if (http.truncated && mayBeJsonContentType(view.contentType))
     return asVerdict(
       unknown('inconclusive', `the response of ${request.path} is too long to keep`, evidence, { because: 'body-too-large' }),
     );

@@ -5,7 +5,7 @@
 
 import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import type { Observation } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { withheldIfColumnsMissing } from './missing-stored-columns.js';
@@ -27,13 +27,13 @@ export interface Responses {
 export type Judging<T> = Generator<readonly ProbeRequest[], T, Responses>;
 
 /** Thrown by {@link end}, with the test result as `verdict`. It does not extend Error, because an early exit is normal control flow. */
-export class Ended {
+export class TestCaseEnded {
   constructor(readonly verdict: ProbeResult) {}
 }
 
 /** Ends the test case immediately with this result. A caller that wants to continue wraps the call in {@link attempt}. */
 export function end(result: ProbeResult): never {
-  throw new Ended(result);
+  throw new TestCaseEnded(result);
 }
 
 /** A value, or the result with which the test case would have ended. */
@@ -44,13 +44,13 @@ export function* attempt<T>(work: Judging<T>): Judging<Attempt<T>> {
   try {
     return { kind: 'value', value: yield* work };
   } catch (error) {
-    if (error instanceof Ended) return { kind: 'ended', verdict: error.verdict };
+    if (error instanceof TestCaseEnded) return { kind: 'ended', verdict: error.verdict };
     throw error;
   }
 }
 
 /** Runs a generator and returns its value, or the result that it passed to {@link end}. */
-export function* resultOf<T>(work: Judging<T>): Judging<T | ProbeResult> {
+export function* valueOrEarlyResult<T>(work: Judging<T>): Judging<T | ProbeResult> {
   const outcome = yield* attempt(work);
   return outcome.kind === 'value' ? outcome.value : outcome.verdict;
 }
@@ -83,7 +83,7 @@ export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly
  * Returns the responses with a narrower `all()`. It omits requests from the user's own test files (specs) that say nothing about the health
  * of the cluster. `get` still finds them.
  */
-export const generalEvidenceIn = oncePer(
+export const generalEvidenceIn = memoizePerObject(
   (responses: Responses): Responses => ({
     get: (key) => responses.get(key),
     all: () => [...responses.all()].filter(isGeneralEvidence),

@@ -2,14 +2,16 @@
 
 import type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
 import type { Effect } from '../../model/effect.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 
 /** Returns the nodes that get test cases: all that are not declared as drained. */
-export const probedNodes = oncePer((cluster: Cluster): readonly ClusterNode[] => cluster.nodes.filter((node) => node.drain === undefined));
+export const probedNodes = memoizePerObject((cluster: Cluster): readonly ClusterNode[] =>
+  cluster.nodes.filter((node) => node.drain === undefined),
+);
 
-export const globalIdentities = oncePer((cluster: Cluster): readonly Identity[] =>
+export const globalIdentities = memoizePerObject((cluster: Cluster): readonly Identity[] =>
   cluster.identities.filter((identity) => identity.kind === 'global'),
 );
 
@@ -25,7 +27,7 @@ export function userIdentities(cluster: Cluster): readonly Identity[] {
 }
 
 /** Returns the routes whose chats should succeed, leaving out those that are declared to be rejected. */
-export const completingRoutes = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
+export const routesExpectedToSucceed = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
 
 /** The dedicated test user, if the cluster file declares one. */
 export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
@@ -37,10 +39,10 @@ export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly
 export const identityOf = (cluster: Cluster, id: string): Identity | undefined => cluster.identities.find((identity) => identity.id === id);
 
 /** True if the user has permitted this side effect. Reading is always permitted. */
-export const allowed = (ctx: CheckContext, effect: Effect): boolean => effect === 'read' || ctx.cluster.allow.includes(effect);
+export const isEffectAllowed = (ctx: CheckContext, effect: Effect): boolean => effect === 'read' || ctx.cluster.allow.includes(effect);
 
 /** Returns the nodes of this cluster that a request to this destination may reach. */
-export function nodesBehind({ cluster }: CheckContext, to: Destination): readonly string[] {
+export function nodesReachedThrough({ cluster }: CheckContext, to: Destination): readonly string[] {
   if (to.kind === 'node') return [to.id];
   return to.kind === 'balancer' ? probedNodes(cluster).map(({ id }) => id) : [];
 }

@@ -7,7 +7,7 @@ import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { CheckDriver } from './check-driver.js';
 import type { Judging, Responses } from './judging.js';
-import { notSent } from './not-sent.js';
+import { notSentPlaceholder } from './not-sent.js';
 
 /** The outcome of replaying one generator against a stored record. */
 export type Replayed<T> =
@@ -24,7 +24,7 @@ class ResponsesSoFar implements Responses {
   }
 
   addPlaceholder(request: ProbeRequest): void {
-    this.#placeholders.set(request.key, notSent(request));
+    this.#placeholders.set(request.key, notSentPlaceholder(request));
   }
 
   get(key: string): Observation | undefined {

@@ -1,6 +1,6 @@
 import type { ResponseView } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
-import { readResponse } from '../../contracts/reading.js';
+import { interpretResponse } from '../../contracts/reading.js';
 import type { Outcome } from '../../model/observation.js';
 import type { ResponseCondition, Step } from '../../model/probe-request.js';
 
@@ -26,7 +26,7 @@ function matchesListing(view: ResponseView, condition: ResponseCondition): boole
  */
 export function meetsResponseCondition(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
   if (outcome.kind !== 'answered') return false;
-  if (condition.kind === 'refusal') return readResponse(request, outcome).refusal === condition.refusal;
+  if (condition.kind === 'refusal') return interpretResponse(request, outcome).refusal === condition.refusal;
   const response = outcome.answer;
   if (response.kind === 'sql') {
     const hasRows = response.rows.length > 0;

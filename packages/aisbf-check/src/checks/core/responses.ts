@@ -4,7 +4,7 @@
  */
 
 import type { Endpoint, ResponseView } from '../../contracts/contract.js';
-import { exchangeOf, hasResponse, type Responded } from '../../contracts/exchange.js';
+import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { HttpResponse, Observation } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
@@ -22,7 +22,7 @@ export interface Response {
 }
 
 /** A request together with its response and the interpretation of that response. */
-export type Answered = Responded<ProbeRequest> & Response;
+export type Answered = ExchangeWithResponse<ProbeRequest> & Response;
 
 /** Returns the HTTP response of an observation. Ends the test case if there is none. */
 export function responseOf(request: ProbeRequest, observation: Observation): Answered {

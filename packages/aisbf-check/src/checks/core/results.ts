@@ -53,7 +53,7 @@ export const needMissing: SkippedResultBuilder<string> = (need: string, reason: 
  * Builds the result of a test case that was skipped because the cluster file lacks a setting. The reason says what to add. It does not
  * affect the verdict unless the cluster file requires the check.
  */
-export const undeclared: SkippedResultBuilder<DeclarationName> = (
+export const skippedForMissingSetting: SkippedResultBuilder<DeclarationName> = (
   name: DeclarationName,
   reason: string,
   evidence: Evidence = [],
@@ -76,7 +76,7 @@ export const withData = <K extends ResultKind>(base: TestResult<K>, data: Partia
 const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
 /** True if the test case was skipped only because the cluster file lacks a setting. */
-export const isUndeclared = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
+export const isSkippedForMissingSetting = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 
 /**
  * Returns the worst result, in the order of `WORST_FIRST`. Among equal statuses, a skip for a missing setting ranks last. Such a skip does
@@ -84,6 +84,7 @@ export const isUndeclared = ({ data }: TestResult): boolean => typeof data['decl
  */
 export function worst<K extends ResultKind>(results: readonly TestResult<K>[]): TestResult<K> | undefined {
   const byStatus = (a: TestResult, b: TestResult): number => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status);
-  const undeclaredLast = (a: TestResult, b: TestResult): number => Number(isUndeclared(a)) - Number(isUndeclared(b));
+  const undeclaredLast = (a: TestResult, b: TestResult): number =>
+    Number(isSkippedForMissingSetting(a)) - Number(isSkippedForMissingSetting(b));
   return results.toSorted((a, b) => byStatus(a, b) || undeclaredLast(a, b))[0];
 }

@@ -4,11 +4,11 @@ const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
 
 /** Returns the pause in milliseconds after `sent` polls. It starts short, because most changes become visible quickly, and then doubles. */
-export const pauseAfter = (sent: number): number => Math.min(FIRST_PAUSE_MS * 2 ** (sent - 1), MAX_PAUSE_MS);
+export const pauseMsAfterPolls = (sent: number): number => Math.min(FIRST_PAUSE_MS * 2 ** (sent - 1), MAX_PAUSE_MS);
 
 /** Returns the maximum number of polls within this time, assuming that responses are instant. */
 export function maxPollsWithin(withinMs: number): number {
   let sends = 1;
-  for (let elapsedMs = 0; elapsedMs < withinMs; sends++) elapsedMs += pauseAfter(sends);
+  for (let elapsedMs = 0; elapsedMs < withinMs; sends++) elapsedMs += pauseMsAfterPolls(sends);
   return sends;
 }

@@ -3,7 +3,7 @@
  * responses so far. It runs against a live cluster, or is replayed against a stored record, which may lack some probes.
  */
 
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 import { canResume, type Judging, type Responses } from './judging.js';
@@ -59,11 +59,11 @@ function* join<T>(shared: SharedWork<T>): Judging<T> {
  *
  * @param nameOf returns the cache key for the function's argument (`subject`); calls with the same key share the work
  */
-export function shared<S, T>(
+export function sharedAcrossCases<S, T>(
   nameOf: (subject: S) => string,
   createWork: (ctx: CheckContext, subject: S) => Judging<T>,
 ): (ctx: CheckContext, subject: S) => Judging<T> {
-  const worksOf = oncePer((_ctx: CheckContext) => new Map<string, SharedWork<T>>());
+  const worksOf = memoizePerObject((_ctx: CheckContext) => new Map<string, SharedWork<T>>());
   return (ctx, subject) => {
     const works = worksOf(ctx);
     const name = nameOf(subject);
@@ -74,4 +74,4 @@ export function shared<S, T>(
 }
 
 /** The `nameOf` function for subjects that are strings. */
-export const byName = (name: string): string => name;
+export const nameAsKey = (name: string): string => name;

@@ -1,8 +1,8 @@
 import type { CheckContext } from './check.js';
 import { replay } from './check-driver.js';
 import { afterAll, type Judging, type Responses } from './judging.js';
-import { notSent } from './not-sent.js';
-import { shared } from './shared.js';
+import { notSentPlaceholder } from './not-sent.js';
+import { sharedAcrossCases } from './shared.js';
 
 /** The responses of all checks so far. The context is a copy: work is cached per context object, and must not mix with that of the live run. */
 interface Snapshot {
@@ -14,7 +14,7 @@ interface Snapshot {
 const SNAPSHOT_KEY = '';
 
 /** Waits until all test cases are idle, then takes one snapshot that all of them share. */
-const sharedSnapshot = shared(
+const sharedSnapshot = sharedAcrossCases(
   () => SNAPSHOT_KEY,
   function* (ctx, _: undefined): Judging<Snapshot> {
     return { responses: yield* afterAll(), ctx: { ...ctx } };
@@ -25,7 +25,7 @@ const sharedSnapshot = shared(
  * Evaluates `work` with only the responses that other checks have already received. `work` is a generator that yields requests; a request
  * that no check has sent counts as skipped. Use this for information that helps but is not worth an extra request.
  */
-export function* withoutSending<T>(ctx: CheckContext, work: (ctx: CheckContext) => Judging<T>): Judging<T> {
+export function* fromExistingResponses<T>(ctx: CheckContext, work: (ctx: CheckContext) => Judging<T>): Judging<T> {
   const snapshot = yield* sharedSnapshot(ctx, undefined);
-  return replay(work(snapshot.ctx), snapshot.responses, notSent).value;
+  return replay(work(snapshot.ctx), snapshot.responses, notSentPlaceholder).value;
 }

@@ -9,7 +9,7 @@ import { type Judging, observe, observeAll, together } from '../core/judging.js'
 import { probedNodes } from '../core/nodes.js';
 import { fail, notApplicable, pass } from '../core/results.js';
 import { asNobody, factorsOf, toNode } from '../probes/http.js';
-import { balancerRoots } from '../scenarios/balancer-roots.js';
+import { balancerRootRequests } from '../scenarios/balancer-roots.js';
 
 const CHECK = 'cross-origin';
 /** This name is reserved (RFC 2606), so it is on no list of allowed origins. */
@@ -47,7 +47,7 @@ function* judgeTarget(ctx: CheckContext, to: Destination): Judging<Result> {
 }
 
 /** Returns the `GET /` requests that `balancer-parity` sends one after the other. This check waits for them, so that it does not disturb their order. */
-const sequentialBalancerRequests = (ctx: CheckContext): readonly HttpRequest[] => balancerRoots(ctx).filter(({ inTurn }) => inTurn);
+const sequentialBalancerRequests = (ctx: CheckContext): readonly HttpRequest[] => balancerRootRequests(ctx).filter(({ inTurn }) => inTurn);
 
 /** The balancer fails only if it adds a value itself, which means that no node sends several values. */
 function* judgeBalancer(ctx: CheckContext): Judging<Result> {

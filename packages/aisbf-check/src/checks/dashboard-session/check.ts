@@ -1,9 +1,9 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { hasStickySessions } from '../core/choices.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
-import { judgeHonoured } from './honoured.js';
+import { judgeSessionAccepted } from './honoured.js';
 import type { DashboardSessionKind } from './kind.js';
 import { judgeLogin } from './login.js';
 import { MAX_ANCHORS } from './sessions.js';
@@ -25,7 +25,7 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable(ctx) {
-    if ((ctx.cluster.dashboards ?? []).length === 0) return noneDeclared('dashboard');
+    if ((ctx.cluster.dashboards ?? []).length === 0) return missingSettingReason('dashboard');
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
   // The check needs no permissions.
@@ -54,6 +54,6 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     if (part === STICKY) return yield* judgeSticky(ctx, account);
     const login = yield* judgeLogin(ctx, node, account);
     if (part === 'login' || login.status === 'not-applicable') return login;
-    return yield* judgeHonoured(ctx, node, account);
+    return yield* judgeSessionAccepted(ctx, node, account);
   },
 });

@@ -6,7 +6,7 @@ import type { Judging } from '../core/judging.js';
 import { fail, notApplicable, pass, unknown } from '../core/results.js';
 import { sessionRequest } from '../probes/dashboard.js';
 import type { DashboardSessionKind } from './kind.js';
-import { type SessionGroup, sessionsOf } from './sessions.js';
+import { logInAndTrySessions, type SessionGroup } from './sessions.js';
 
 /** Returns the group that contains more than half of the nodes, if there is one. */
 function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
@@ -18,8 +18,12 @@ function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
  * Tests whether a node accepts (honours) the dashboard sessions that a few nodes (the anchors) issued. Nodes that accept the same sessions
  * form a group, and those outside the majority group fail. The generator yields requests for the runner to send.
  */
-export function* judgeHonoured(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
-  const { anchors, accepted, groups } = yield* sessionsOf(ctx, account);
+export function* judgeSessionAccepted(
+  ctx: CheckContext,
+  node: string,
+  account: DashboardAccount,
+): Judging<TestResult<DashboardSessionKind>> {
+  const { anchors, accepted, groups } = yield* logInAndTrySessions(ctx, account);
   const outcome = accepted.get(node);
   // The node's sessions could not be tested. `verdict` is the test result that says why.
   if (outcome?.kind === 'ended') return outcome.verdict;

@@ -1,11 +1,11 @@
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { loginMeaning } from '../../contracts/dashboard.js';
+import { classifyLoginResponse } from '../../contracts/dashboard.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import { loginRequest } from '../probes/dashboard.js';
-import { closedDashboards } from '../scenarios/closed-dashboards.js';
+import { skipIfDashboardsBlocked } from '../scenarios/closed-dashboards.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import type { DashboardSessionKind } from './kind.js';
 
@@ -15,11 +15,11 @@ export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardA
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
   const evidence = [request.key];
-  const loginResult = loginMeaning(view, headers['location']);
+  const loginResult = classifyLoginResponse(view, headers['location']);
   if (loginResult === 'logged-in') return pass(`${account.id} can log in to the dashboard of ${node}`, evidence, { status });
   if (loginResult === 'refused') return fail('login-failed', `${node} rejects the login of ${account.id}`, evidence, { status });
   // If the dashboards are deliberately blocked, this returns the result that says so.
-  const blockedResult = yield* closedDashboards(ctx, account);
+  const blockedResult = yield* skipIfDashboardsBlocked(ctx, account);
   if (blockedResult !== undefined) return blockedResult;
   const summary = `${node} returns ${status} to the login of ${account.id}`;
   // A node responds to a login with a page (200) or a redirect (303). With these statuses, only the content can be wrong.

@@ -4,14 +4,14 @@
  */
 
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { sessionMeaning } from '../../contracts/dashboard.js';
+import { classifySessionResponse } from '../../contracts/dashboard.js';
 import type { CheckContext } from '../core/check.js';
 import { type Attempt, attempt, end, type Judging, observeAll, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { sessionRequest } from '../probes/dashboard.js';
-import { openDashboards } from '../scenarios/open-dashboards.js';
+import { logInToDashboards } from '../scenarios/open-dashboards.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
 /** An anchor is a node whose session is presented to all nodes. 3 anchors are enough to find a majority, at 3 requests for each node. */
@@ -22,7 +22,7 @@ function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, is
   const request = sessionRequest(ctx, node, account, issuer);
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
-  const sessionState = sessionMeaning(view, headers['location']);
+  const sessionState = classifySessionResponse(view, headers['location']);
   if (sessionState !== 'unknown') return sessionState === 'honoured';
   const summary = `${request.path} returned ${status} to a session`;
   return end(
@@ -72,10 +72,10 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
  * Logs an account in, takes the first nodes that accept the login as anchors, and presents their sessions to all nodes. Ends the test case
  * if no node accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
  */
-export const sessionsOf = shared(
+export const logInAndTrySessions = sharedAcrossCases(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Sessions> {
-    const { value: nodesWithLogin } = yield* openDashboards(ctx, account);
+    const { value: nodesWithLogin } = yield* logInToDashboards(ctx, account);
     if (nodesWithLogin.length === 0) end(needMissing('a session', `no node accepts the login of ${account.id}`));
     const anchors = nodesWithLogin.slice(0, MAX_ANCHORS);
     const outcomes = yield* together(

@@ -1,7 +1,7 @@
 /** Tests sticky dashboard sessions. The `Judging` generators yield requests for the runner to send. */
 
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { loginMeaning, type SessionMeaning, sessionMeaning } from '../../contracts/dashboard.js';
+import { classifyLoginResponse, classifySessionResponse, type SessionMeaning } from '../../contracts/dashboard.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -17,13 +17,13 @@ export const SESSION_CONNECTIONS = 10;
 /** Sends the login and returns whether it succeeded. No response counts as a failure. */
 function* logsIn(request: HttpRequest): Judging<boolean> {
   const login = yield* attempt(answered(request));
-  return login.kind === 'value' && loginMeaning(login.value.view, login.value.http.headers['location']) === 'logged-in';
+  return login.kind === 'value' && classifyLoginResponse(login.value.view, login.value.http.headers['location']) === 'logged-in';
 }
 
 /** Requests a dashboard page with the session, and returns whether the session was accepted (`honoured`), `refused`, or neither. */
 function* trySession(request: HttpRequest): Judging<SessionMeaning> {
   const page = yield* attempt(answered(request));
-  return page.kind === 'value' ? sessionMeaning(page.value.view, page.value.http.headers['location']) : 'unknown';
+  return page.kind === 'value' ? classifySessionResponse(page.value.view, page.value.http.headers['location']) : 'unknown';
 }
 
 /**

@@ -1,12 +1,12 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { judgeConnections } from './connections.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLocks } from './locks.js';
 import { maxUsageChats } from './lost-usage.js';
 import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from './speed.js';
 import { STALL_REQUESTS } from './stalls.js';
-import { tableRequests } from './tables.js';
+import { maxTableRequests } from './tables.js';
 import { judgeWritable } from './writable.js';
 
 const CHECK = 'database-state';
@@ -31,7 +31,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 1,
-  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   // The check needs no permissions.
   needs: () => [[]],
   // Lists the test cases.
@@ -41,7 +41,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
     const completions = maxUsageChats(ctx);
     // Each chat comes with a count of the usage rows before and after it. If there are chats, one final count may follow.
     const usageRequests = 3 * completions + Math.min(1, completions);
-    return { requests: MAX_REQUESTS_BY_PART[part] + tableRequests(ctx) + usageRequests, completions };
+    return { requests: MAX_REQUESTS_BY_PART[part] + maxTableRequests(ctx) + usageRequests, completions };
   },
   judge({ part }, ctx) {
     if (part === 'connections') return judgeConnections();

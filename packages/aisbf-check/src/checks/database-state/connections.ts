@@ -6,7 +6,7 @@ import { fail, pass } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { judgeInterruptions } from './interruptions.js';
 import type { DatabaseStateKind } from './kind.js';
-import { refusalsFor } from './refusals.js';
+import { mysqlRequestsFailedWith } from './refusals.js';
 import { connectionsRequest, settingsRequest } from './requests.js';
 import { numericMysqlVariable } from './variables.js';
 
@@ -18,7 +18,7 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   const [firstStatus, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
   // Waits until the other checks are done, so that the 2 status queries enclose the run.
   const responses = yield* afterAll();
-  const [refusal] = refusalsFor(responses, 'store-connection-limit');
+  const [refusal] = mysqlRequestsFailedWith(responses, 'store-connection-limit');
   const lastStatus = yield* observe(connectionsRequest('last'));
   const refusalCount = (status: Observation | undefined): number | undefined =>
     status && numericMysqlVariable(status, 'connection_errors_max_connections');

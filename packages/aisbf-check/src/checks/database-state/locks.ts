@@ -11,8 +11,8 @@ import { withoutResponse } from '../core/without-response.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { tablesIn } from '../probes/sql.js';
 import type { DatabaseStateKind } from './kind.js';
-import { refusalsFor } from './refusals.js';
-import { lookUpRequest, tableRequest } from './requests.js';
+import { mysqlRequestsFailedWith } from './refusals.js';
+import { tableRequest, tokenLookupRequest } from './requests.js';
 
 /** Copies a statement with a new key, so that the runner sends it again. */
 const onNewConnection = (statement: SqlRequest): SqlRequest => ({ ...statement, key: `${statement.key} again`, fresh: true });
@@ -40,9 +40,9 @@ function* isReleased(request: ProbeRequest): Judging<boolean> {
  */
 export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
   // This query reads the tables of a token lookup, so that at least one statement of the run depends on them.
-  const { question: lookup, outcome: lookupOutcome } = yield* observe(lookUpRequest);
+  const { question: lookup, outcome: lookupOutcome } = yield* observe(tokenLookupRequest);
   const responsesOfAllChecks = yield* afterAll();
-  const blocked = refusalsFor(responsesOfAllChecks, 'store-locked');
+  const blocked = mysqlRequestsFailedWith(responsesOfAllChecks, 'store-locked');
   const [first] = blocked;
   if (first === undefined) return withoutResponse(lookup, lookupOutcome) ?? pass('no statement waited for a lock', [lookup.key]);
   const candidateTables = [...new Set(blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { instead } from '../../../testing/stored/edits.js';
 import { stored } from '../../../testing/stored/records.js';
 import { rerun } from '../../../testing/stored/rerun.js';
-import { countOf } from '../scenarios/canary-row.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
 import { rowsBefore } from '../scenarios/usage-probe.js';
 
 const record = stored('node-writes-fail');
@@ -16,7 +16,7 @@ function resultWith(added: number) {
     answer: { kind: 'sql', rows: [{ n }] },
   });
   const { results, sent, seen } = rerun({ record, edits: [last] });
-  expect(sent.filter(({ key }) => countOf(seen.get(key)?.outcome) === n).length).toBeGreaterThan(0);
+  expect(sent.filter(({ key }) => sqlCountOf(seen.get(key)?.outcome) === n).length).toBeGreaterThan(0);
   return results.get('database-state/-/-/-/-/writable');
 }
 

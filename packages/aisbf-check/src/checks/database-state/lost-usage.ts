@@ -8,11 +8,11 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail } from '../core/results.js';
-import { countOf } from '../scenarios/canary-row.js';
-import { chatResult } from '../scenarios/chat-result.js';
-import { mayRepeat } from '../scenarios/repeated-reads.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
+import { sendAndJudgeChat } from '../scenarios/chat-result.js';
+import { mayRepeatReads } from '../scenarios/repeated-reads.js';
 import { rowsBefore, usageProbe, usageRowsAdded } from '../scenarios/usage-probe.js';
-import { completionRoute, countedRoute, usageCount } from '../scenarios/usage-rows.js';
+import { chatForUsageCounting, chatThatWritesUsage, usageCountRequest } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 
 /** Each round sends one chat to every node. With 3 rounds, random row loss looks like a single node's fault in only about 1% of runs. */
@@ -27,7 +27,7 @@ const REPLICA_LAG_MS = 5000;
 /** Returns the nodes to send chats to, or none if extra chats are not possible or could not single out a node. */
 function nodesToCount(ctx: CheckContext) {
   const nodes = probedNodes(ctx.cluster);
-  const canCountChats = mayRepeat(ctx) && countedRoute(ctx) !== undefined;
+  const canCountChats = mayRepeatReads(ctx) && chatForUsageCounting(ctx) !== undefined;
   return canCountChats && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
 }
 
@@ -52,7 +52,7 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
       const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
       const newRows = usageRowsAdded(outcome);
       if (newRows === undefined) return [];
-      const chatOutcome = yield* chatResult(ctx, probe.chat);
+      const chatOutcome = yield* sendAndJudgeChat(ctx, probe.chat);
       if (chatOutcome.status !== 'pass') return [];
       counted.push({ node, key: probe.bracket.key, isLost: newRows === 0, rowsBefore: rowsBefore(outcome) });
     }
@@ -63,10 +63,10 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
 
 /** True if all rows appear after a while, which means that this tool reads from a lagging replica. */
 function* cameLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<boolean> {
-  const [route, before] = [completionRoute(ctx), counted[0]?.rowsBefore];
+  const [route, before] = [chatThatWritesUsage(ctx), counted[0]?.rowsBefore];
   if (route === undefined || before === undefined) return false;
-  const { outcome } = yield* observe({ ...usageCount(route, 'after lost ones'), pauseMs: REPLICA_LAG_MS, isOptional: true });
-  return (countOf(outcome) ?? 0) >= before + counted.length;
+  const { outcome } = yield* observe({ ...usageCountRequest(route, 'after lost ones'), pauseMs: REPLICA_LAG_MS, isOptional: true });
+  return (sqlCountOf(outcome) ?? 0) >= before + counted.length;
 }
 
 /**

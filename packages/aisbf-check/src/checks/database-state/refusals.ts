@@ -18,7 +18,7 @@ function statementsOf(request: ProbeRequest): readonly SqlRequest[] {
 }
 
 /** Returns the MySQL requests of all checks that failed with this error class. */
-export function refusalsFor(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
+export function mysqlRequestsFailedWith(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
   const refusals: Refusal[] = [];
   for (const { question: request, outcome } of responses.all()) {
     if (outcome.kind !== 'unanswered' || outcome.class !== errorClass) continue;

@@ -39,10 +39,10 @@ const LOOK_UP = {
 };
 
 /** Reads the 2 tables that a node reads to look up a token. */
-export const lookUpRequest = sqlRequest(LOOK_UP);
+export const tokenLookupRequest = sqlRequest(LOOK_UP);
 
 /** Repeats the token lookup, to see whether its duration varies. */
-export const lookUpAgain = (nth: number | string): SqlRequest => sqlRequest({ ...LOOK_UP, nth: `again-${nth}` });
+export const repeatedTokenLookup = (nth: number | string): SqlRequest => sqlRequest({ ...LOOK_UP, nth: `again-${nth}` });
 
 /**
  * Tests the write privilege of the nodes' account without changing anything: the statement copies no row, and the session is read-only.

@@ -9,8 +9,8 @@ import { type Exchange, hasResponse, httpExchanges } from '../../contracts/excha
 import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
-import { lengthOf, momentsOf, type Span } from '../../patterns/moments.js';
-import { lateAlone, PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../patterns/moments.js';
+import { lateWhileOthersFast, PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll, type Responses } from '../core/judging.js';
@@ -18,10 +18,10 @@ import { identityOf, probedNodes, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
 import { overlapsLogin } from '../scenarios/queued-requests.js';
-import { mayRepeat } from '../scenarios/repeated-reads.js';
+import { mayRepeatReads } from '../scenarios/repeated-reads.js';
 import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
-import { lookUpAgain } from './requests.js';
+import { repeatedTokenLookup } from './requests.js';
 
 /** Confirmation is worthwhile only if token lookups took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;
@@ -42,7 +42,7 @@ const MIN_LATE_LOOKUPS = 2;
 export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_WATCHES;
 
 /** Returns the time span of a probe. For a statement it excludes the time to connect. */
-function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): Span & { readonly key: string } {
+function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
   let ms = 0;
   if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
   return { key, fromMs: atMs, toMs: atMs + ms };
@@ -89,8 +89,8 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const late = comparable.filter(({ tookMs }) => tookMs >= lateFromMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
   // `lateWhileOthersFast` returns the lookups that paused while other requests went through.
-  const hasPaused = lateAlone(late, responded.map(spanOf), PAUSE_MS).length > 1;
-  return (hasPaused && ctx.cluster.limits.observeMs > 0) || momentsOf(late) >= MIN_LATE_PERIODS;
+  const hasPaused = lateWhileOthersFast(late, responded.map(spanOf), PAUSE_MS).length > 1;
+  return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
 }
 
 /** True if, for more than one provider, some chat took at least `PAUSE_MS` longer than another chat with that provider. */
@@ -110,13 +110,13 @@ function* pausesWhileObserved(ctx: CheckContext, responses: Responses): Judging<
   const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_WATCHES);
   let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
   const minWatches = haveChatsPaused(responses) ? MIN_WATCHES : 0;
-  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES; nth += 1) {
+  for (let nth = 0; mayRepeatReads(ctx) && nth < MAX_WATCHES; nth += 1) {
     const isTimeLeft = nowMs + pauseMs < observeMs;
     if (!isTimeLeft && nth >= minWatches) break;
-    const observation = yield* observe({ ...lookUpAgain(`watch-${nth}`), pauseMs, isOptional: true });
+    const observation = yield* observe({ ...repeatedTokenLookup(`watch-${nth}`), pauseMs, isOptional: true });
     const wasSkipped = observation.outcome.kind === 'withheld';
     if (wasSkipped) break;
-    if (lengthOf(spanOf(observation)) >= PAUSE_MS) return true;
+    if (spanLengthMs(spanOf(observation)) >= PAUSE_MS) return true;
     nowMs = observation.atMs + observation.durationMs;
   }
   return false;
@@ -150,9 +150,9 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, rounds.length);
     if (pageRequest === undefined || lookupRequest === undefined) break;
     const page = yield* observe(pageRequest);
-    const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), lookupRequest]);
+    const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(rounds.length), lookupRequest]);
     if (statement === undefined || lookUp === undefined) break;
-    if (isSlow(lengthOf(spanOf(statement)), 'response')) lastLateRound = rounds.length;
+    if (isSlow(spanLengthMs(spanOf(statement)), 'response')) lastLateRound = rounds.length;
     rounds.push({ page, statement, lookUp });
     const roundCount = rounds.length;
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];

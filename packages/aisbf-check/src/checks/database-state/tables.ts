@@ -19,7 +19,7 @@ type Result = TestResult<DatabaseStateKind> | undefined;
 const tablesOf = ({ contract }: CheckContext): readonly string[] => Object.keys(contract.requiredColumns);
 
 /** Returns the maximum number of queries: each table is read once, and may be searched for malformed rows. */
-export const tableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
+export const maxTableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
 
 /** Reads use the nodes' own MySQL account if the cluster file declares it. */
 const nodesAccount = ({ cluster }: CheckContext): SqlRequest['account'] => (cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes');

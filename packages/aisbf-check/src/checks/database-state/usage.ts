@@ -6,7 +6,7 @@
 
 import { uniqBy } from 'es-toolkit';
 import { z } from 'zod';
-import { hasResponse, httpExchanges, type Responded } from '../../contracts/exchange.js';
+import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -14,9 +14,9 @@ import { type Judging, observe, type Responses } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { bracketRequest } from '../probes/bracket.js';
-import { countOf } from '../scenarios/canary-row.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
 import { usageRowsAdded } from '../scenarios/usage-probe.js';
-import { type CountedChat, countedRoute, isUsageCount, usageCount } from '../scenarios/usage-rows.js';
+import { type CountedChat, chatForUsageCounting, isUsageCount, usageCountRequest } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLostUsage } from './lost-usage.js';
 
@@ -35,25 +35,25 @@ export interface UsageBefore {
 }
 
 /** Counts the usage rows of one user and provider before the run's chats. */
-export function* usageBefore(ctx: CheckContext): Judging<UsageBefore | undefined> {
-  const counted = countedRoute(ctx);
+export function* countUsageBeforeChats(ctx: CheckContext): Judging<UsageBefore | undefined> {
+  const counted = chatForUsageCounting(ctx);
   if (counted === undefined) return undefined;
-  const { outcome, atMs, durationMs } = yield* observe({ ...usageCount(counted, 'before all chats'), isOptional: true });
-  const rows = countOf(outcome);
+  const { outcome, atMs, durationMs } = yield* observe({ ...usageCountRequest(counted, 'before all chats'), isOptional: true });
+  const rows = sqlCountOf(outcome);
   return rows === undefined ? undefined : { counted, rows, atMs: atMs + durationMs };
 }
 
 const createdSchema = z.looseObject({ created: z.number() });
 
 /** True if the provider really generated this completion. One from the response cache is older than its request and leaves no usage row. */
-function wasExecuted({ http, reading: { meaning: completion }, tookMs }: Responded): boolean {
+function wasExecuted({ http, reading: { meaning: completion }, tookMs }: ExchangeWithResponse): boolean {
   const createdSeconds = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
   const ageMs = Date.parse(http.headers['date'] ?? '') - 1000 * createdSeconds;
   return (completion.totalTokens ?? 0) > 0 && ageMs <= tookMs + ROUNDING_MS;
 }
 
 /** Returns the minimum number of rows that these chats leave. Each prompt counts once, because a repeated one may come from the cache. */
-const minExpectedRows = (calls: readonly Responded[]): number =>
+const minExpectedRows = (calls: readonly ExchangeWithResponse[]): number =>
   uniqBy(calls, ({ request }) => JSON.stringify(request.body)).filter((call) =>
     call.request.chat?.stream === true ? call.reading.meaning.code === 'completed' : wasExecuted(call),
   ).length;
@@ -89,7 +89,7 @@ export function* judgeUsage(
   });
   const chats = calls.filter((call) => provenNodes.has(call.request.factors.node) && wasExecuted(call));
   if (chats.length < MIN_CHATS) return undefined;
-  const rowsAfter = countOf((yield* observe(usageCount(counted, 'after all chats'))).outcome);
+  const rowsAfter = sqlCountOf((yield* observe(usageCountRequest(counted, 'after all chats'))).outcome);
   if (rowsAfter === undefined || rowsAfter < rows) return undefined;
   const areAllNodesProven = probedNodes(ctx.cluster).every(({ id }) => provenNodes.has(id));
   if (rowsAfter > rows) {
@@ -99,12 +99,12 @@ export function* judgeUsage(
     return yield* judgeLostUsage(ctx);
   }
   // No new row has appeared, so the count (column `n`) is polled a little longer.
-  const count = usageCount(counted, 'a moment later');
+  const count = usageCountRequest(counted, 'a moment later');
   const wait = { read: count, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs: GRACE_MS } as const;
   const after = yield* observe(bracketRequest({ title: 'late usage rows', effect: 'read', before: [count], stimuli: [], after: [wait] }));
   const { outcome } = after;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const finalRows = countOf(outcome.answer.after[0]?.outcome);
+  const finalRows = sqlCountOf(outcome.answer.after[0]?.outcome);
   if (finalRows !== rows) return undefined;
   const reason = `${chats.length} chats of ${counted.identity.id} over ${counted.model.id} completed, and user_token_usage has no new row for them`;
   return fail('usage-lost', reason, [after.question.key], { tables: ['user_token_usage'] });

@@ -6,15 +6,15 @@
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
-import { fail, mutatesNotAllowed, pass, undeclared, withData } from '../core/results.js';
+import { isEffectAllowed } from '../core/nodes.js';
+import { fail, mutatesNotAllowed, pass, skippedForMissingSetting, withData } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { missingForCanary } from '../scenarios/canary-row.js';
+import { settingMissingForCanary } from '../scenarios/canary-row.js';
 import type { DatabaseStateKind } from './kind.js';
-import { refusalsFor } from './refusals.js';
+import { mysqlRequestsFailedWith } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';
 import { judgeTables } from './tables.js';
-import { judgeUsage, usageBefore } from './usage.js';
+import { countUsageBeforeChats, judgeUsage } from './usage.js';
 import { mysqlVariable } from './variables.js';
 
 const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only'];
@@ -42,12 +42,12 @@ function* judgeNodesWritePrivilege(ctx: CheckContext): Judging<TestResult<Databa
 
 /** Tests whether the database accepts writes. A demoted primary looks healthy to a client that only reads. */
 export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
-  const usage = yield* usageBefore(ctx);
+  const usage = yield* countUsageBeforeChats(ctx);
   const settings = yield* observe(settingsRequest);
   const denied = yield* judgeNodesWritePrivilege(ctx);
   // Waits for the other checks, because some of them write to the database.
   const responses = yield* afterAll();
-  const [refusal] = refusalsFor(responses, 'store-read-only');
+  const [refusal] = mysqlRequestsFailedWith(responses, 'store-read-only');
   if (refusal !== undefined) {
     const { message, setting = '' } = refusal.outcome;
     return fail('read-only', `MySQL rejects writes through ${setting}: ${message}`, [refusal.evidence], { message, setting });
@@ -60,15 +60,15 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   const tableFailure = yield* judgeTables(ctx, responses);
   if (tableFailure !== undefined) return tableFailure;
   // Usage rows are not counted on a replica, which shows them late, or under a lock, which the `locks` test case reports.
-  const isCountable = usage !== undefined && !isReadOnly && refusalsFor(responses, 'store-locked').length === 0;
+  const isCountable = usage !== undefined && !isReadOnly && mysqlRequestsFailedWith(responses, 'store-locked').length === 0;
   let lost: TestResult<DatabaseStateKind> | undefined;
   if (isCountable) lost = yield* judgeUsage(ctx, usage, responses);
   if (!isReadOnly) return lost ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
   // Only writing a test row (a canary) could decide this. The result says what prevents that: a missing setting, or the permission.
-  const missingSetting = missingForCanary(ctx);
-  const lacksOnlyPermission = missingSetting === undefined && !allowed(ctx, 'mutates');
-  const skipped = lacksOnlyPermission ? mutatesNotAllowed(reason) : undeclared(missingSetting ?? 'writeUrl', reason);
+  const missingSetting = settingMissingForCanary(ctx);
+  const lacksOnlyPermission = missingSetting === undefined && !isEffectAllowed(ctx, 'mutates');
+  const skipped = lacksOnlyPermission ? mutatesNotAllowed(reason) : skippedForMissingSetting(missingSetting ?? 'writeUrl', reason);
   return withData<DatabaseStateKind>(skipped, { readOnly: true });
 }

@@ -3,17 +3,23 @@
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import type { Judging } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../core/results.js';
 import { chatCost } from '../scenarios/chat-cases.js';
-import { routeChat, subjectOf } from '../scenarios/route-chat.js';
+import { judgeRouteChat, routeAndChatOf } from '../scenarios/route-chat.js';
 import { responseKeys } from './cached-response.js';
-import { CONFIRMATION_ROUNDS, chatAgain, confirmRepeats, hidesRepeats, servedFromCache } from './confirm-repeats.js';
-import { cachedForMs, countedChat, extraRowWaitMs, newUsageRows, withRowsCounted } from './count-rows.js';
+import {
+  CONFIRMATION_ROUNDS,
+  confirmRepeats,
+  couldCacheHideRetry,
+  retryHiddenByCacheResult,
+  sendAnotherCountedChat,
+} from './confirm-repeats.js';
+import { cachedForMs, extraRowWaitMs, newUsageRows, rowCountingBracket, withRowsCounted } from './count-rows.js';
 import type { DuplicateChatsKind } from './kind.js';
-import { countedCases } from './subjects.js';
+import { casesWithOneUsageRow } from './subjects.js';
 
 const CHECK = 'duplicate-chats';
 type Result = TestResult<DuplicateChatsKind>;
@@ -23,16 +29,16 @@ const MAX_REQUESTS_PER_ROUND = 8;
 
 /** Sends one chat of a route through the balancer and counts its usage rows. More than 1 row suggests a retry, which is then confirmed. */
 function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
-  const subject = subjectOf(ctx, testCase);
+  const subject = routeAndChatOf(ctx, testCase);
   if (subject === undefined) return needMissing('a route', 'there is no such route');
   // `keyOf` returns the key of a chat's response in the response cache.
   const keyOf = yield* responseKeys(ctx, subject.chat);
-  const { verdict: chatResult, sent } = yield* withRowsCounted(subject.chat, keyOf(), routeChat(ctx, testCase));
+  const { verdict: chatResult, sent } = yield* withRowsCounted(subject.chat, keyOf(), judgeRouteChat(ctx, testCase));
   if (sent === undefined) return chatResult;
   const { question: chat } = sent;
   const ms = Math.round(sent.observation.durationMs);
   // Rebuilds the request that counted the rows around the chat, to look up its outcome. The runner recognizes it and sends nothing again.
-  const countingRequest = countedChat(subject.chat, chat, extraRowWaitMs(ms));
+  const countingRequest = rowCountingBracket(subject.chat, chat, extraRowWaitMs(ms));
   const evidence = [chat.key, countingRequest.key];
   if (chatResult.status !== 'pass')
     return unknown('inconclusive', `the chat did not complete: ${chatResult.reason}`, evidence, { because: 'no-completion' });
@@ -47,11 +53,11 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
       because: 'no-usage-row',
     });
   const cachedMs = yield* cachedForMs(countingRequest, sent.observation);
-  if (hidesRepeats(cachedMs)) {
+  if (couldCacheHideRetry(cachedMs)) {
     // The response was cached well before it arrived, so a retry would have left no row. That may be chance, so a second chat decides.
-    const second = yield* chatAgain(ctx, first, 'late');
+    const second = yield* sendAnotherCountedChat(ctx, first, 'late');
     if (second.rows >= 2) return yield* confirmRepeats(ctx, first, [rows, second.rows]);
-    if (hidesRepeats(second.cachedMs)) return servedFromCache(first, [rows, second.rows], second);
+    if (couldCacheHideRetry(second.cachedMs)) return retryHiddenByCacheResult(first, [rows, second.rows], second);
   }
   return pass(`one chat of ${ms} ms left one usage row; not covered: a balancer that repeats slower ones`, evidence, data);
 }
@@ -67,17 +73,17 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable(ctx) {
-    if (ctx.cluster.entry === undefined) return noneDeclared('entry');
-    if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
+    if (ctx.cluster.entry === undefined) return missingSettingReason('entry');
+    if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-    return countedCases(ctx, CHECK).length === 0 ? noneDeclared('directRoute') : undefined;
+    return casesWithOneUsageRow(ctx, CHECK).length === 0 ? missingSettingReason('directRoute') : undefined;
   },
   // The check needs the permission to spend tokens.
   needs: () => [['spends']],
   // Lists the test cases.
-  cells: (ctx) => countedCases(ctx, CHECK),
+  cells: (ctx) => casesWithOneUsageRow(ctx, CHECK),
   worstCase(testCase, ctx) {
-    if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const { requests, completions } = chatCost(ctx, testCase);
     return {
       requests: requests + MAX_EXTRA_REQUESTS + MAX_REQUESTS_PER_ROUND * CONFIRMATION_ROUNDS,
@@ -86,7 +92,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
     };
   },
   *judge(testCase, ctx) {
-    if (!allowed(ctx, 'spends')) return spendsNotAllowed('executions are counted by the usage rows of a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('executions are counted by the usage rows of a completion');
     return yield* judgeRoute(ctx, testCase);
   },
 });

@@ -11,10 +11,10 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, notApplicable } from '../core/results.js';
 import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { countOf } from '../scenarios/canary-row.js';
-import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
+import { type CountedChat, usageCountRequest } from '../scenarios/usage-rows.js';
 import type { ResponseKeyOf } from './cached-response.js';
-import { cachedForMs, countedChat, extraRowWaitMs, newUsageRows } from './count-rows.js';
+import { cachedForMs, extraRowWaitMs, newUsageRows, rowCountingBracket } from './count-rows.js';
 import type { DuplicateChatsKind } from './kind.js';
 
 type Result = TestResult<DuplicateChatsKind>;
@@ -23,7 +23,7 @@ type Result = TestResult<DuplicateChatsKind>;
 const SOONEST_REPEAT_MS = 200;
 
 /** True if the response was cached for long enough before it reached the client that a retry could have been served from the cache. */
-export const hidesRepeats = (cachedMs: number): boolean => cachedMs >= SOONEST_REPEAT_MS;
+export const couldCacheHideRetry = (cachedMs: number): boolean => cachedMs >= SOONEST_REPEAT_MS;
 
 /** The idle period, in which no row may appear, is this many times as long as the wait for a chat's extra row, up to `MAX_IDLE_MS`. */
 const IDLE_FACTOR = 10;
@@ -60,7 +60,7 @@ const similarChatOptions = ({ identity, model }: FirstCountedChat, nth: string) 
 
 function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, cacheKey?: string): Judging<ChatTraces> {
   if (chat === undefined) return NO_TRACES;
-  const countingRequest = countedChat(first, chat, extraRowWaitMs(first.ms), cacheKey);
+  const countingRequest = rowCountingBracket(first, chat, extraRowWaitMs(first.ms), cacheKey);
   const rows = (yield* newUsageRows(countingRequest)) ?? 0;
   const chatObservation = yield* observe(chat);
   const cachedMs = yield* cachedForMs(countingRequest, chatObservation);
@@ -68,7 +68,7 @@ function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, c
 }
 
 /** Sends and counts one more chat through the balancer. */
-export const chatAgain = (ctx: CheckContext, first: FirstCountedChat, nth: string): Judging<ChatTraces> =>
+export const sendAnotherCountedChat = (ctx: CheckContext, first: FirstCountedChat, nth: string): Judging<ChatTraces> =>
   sendAndCount(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similarChatOptions(first, nth) }), first.keyOf(nth));
 
 /** Counts a chat sent directly to a node. If that leaves exactly 1 row, also counts one through the balancer. */
@@ -80,21 +80,25 @@ function* countDirectAndBalanced(
   const [node] = probedNodes(ctx.cluster);
   const direct = yield* sendAndCount(first, node && chatRequest(ctx, { to: toNode(node.id), ...similarChatOptions(first, nth) }));
   if (direct.rows !== 1) return { direct, balanced: NO_TRACES };
-  return { direct, balanced: yield* chatAgain(ctx, first, nth) };
+  return { direct, balanced: yield* sendAnotherCountedChat(ctx, first, nth) };
 }
 
 /** Returns the number of usage rows that other clients add while this tool sends no chat, or infinity if they cannot be counted. */
 function* countRowsWhileIdle(ctx: CheckContext, counted: CountedChat, waitMs: number): Judging<number> {
-  const before = countOf((yield* observe(usageCount(counted, 'idle before'))).outcome);
+  const before = sqlCountOf((yield* observe(usageCountRequest(counted, 'idle before'))).outcome);
   const path = ctx.contract.endpoints.root.path;
   // A generator cannot sleep, so a delayed `GET /` serves as the wait.
   yield* observe(getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path, nth: 'idle', pauseMs: waitMs }));
-  const after = countOf((yield* observe(usageCount(counted, 'idle after'))).outcome);
+  const after = sqlCountOf((yield* observe(usageCountRequest(counted, 'idle after'))).outcome);
   return before === undefined || after === undefined ? Number.POSITIVE_INFINITY : after - before;
 }
 
 /** Returns the inconclusive result for a chat whose retry would have been served from the response cache and left no row. */
-export function servedFromCache({ ms, evidence }: FirstCountedChat, rows: readonly number[], { cachedMs, keys }: ChatTraces): Result {
+export function retryHiddenByCacheResult(
+  { ms, evidence }: FirstCountedChat,
+  rows: readonly number[],
+  { cachedMs, keys }: ChatTraces,
+): Result {
   const reason = `a chat left one usage row, but its response was in the response cache for the last ${cachedMs} ms: a repeat in that time leaves none`;
   return notApplicable('inconclusive', reason, [...evidence, ...keys], { rows, ms, cachedMs, because: 'served-from-cache' });
 }
@@ -112,7 +116,7 @@ export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, earl
   }
   const rows = [...earlierRows, ...rounds.map(({ balanced }) => balanced.rows)];
   const last = rounds.at(-1)?.balanced ?? NO_TRACES;
-  if (last.rows === 1 && hidesRepeats(last.cachedMs)) return servedFromCache(first, rows, last);
+  if (last.rows === 1 && couldCacheHideRetry(last.cachedMs)) return retryHiddenByCacheResult(first, rows, last);
   const hasExtraRowsEachRound = rounds.every(({ balanced }) => balanced.rows >= 2);
   const idleMs = Math.min(MAX_IDLE_MS, IDLE_FACTOR * extraRowWaitMs(first.ms));
   let idleRows = 0;

@@ -9,8 +9,8 @@ import type { Judging, Responses } from '../core/judging.js';
 import { observe } from '../core/judging.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { redisRequest } from '../probes/redis.js';
-import { countOf } from '../scenarios/canary-row.js';
-import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
+import { type CountedChat, usageCountRequest } from '../scenarios/usage-rows.js';
 
 /** The limits of {@link extraRowWaitMs}. */
 const MIN_WAIT_MS = 300;
@@ -24,22 +24,22 @@ export const extraRowWaitMs = (chatMs: number): number => Math.round(Math.min(MA
  *
  * @param cacheKey the key of the response in the response cache, if known; it is polled while the chat runs
  */
-export const countedChat = (counted: CountedChat, chat: HttpRequest, withinMs: number, cacheKey?: string): BracketRequest =>
+export const rowCountingBracket = (counted: CountedChat, chat: HttpRequest, withinMs: number, cacheKey?: string): BracketRequest =>
   bracketRequest({
     title: `usage rows of ${counted.identity.id} for one chat`,
     effect: 'spends',
     factors: chat.factors,
-    before: [usageCount(counted, chat.key)],
+    before: [usageCountRequest(counted, chat.key)],
     stimuli: [chat],
     meanwhile: cacheKey === undefined ? [] : [{ read: redisRequest({ name: 'ttl', key: cacheKey }), until: { kind: 'key-exists' } }],
-    after: [{ read: usageCount(counted, chat.key), until: { kind: 'risen-by', column: 'n', by: 2 }, withinMs }],
+    after: [{ read: usageCountRequest(counted, chat.key), until: { kind: 'risen-by', column: 'n', by: 2 }, withinMs }],
   });
 
 /** Returns the number of new usage rows, or undefined if they could not be counted. */
 export function* newUsageRows(bracket: BracketRequest): Judging<number | undefined> {
   const { outcome } = yield* observe(bracket);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const [before, after] = [countOf(outcome.answer.before[0]), countOf(outcome.answer.after[0]?.outcome)];
+  const [before, after] = [sqlCountOf(outcome.answer.before[0]), sqlCountOf(outcome.answer.after[0]?.outcome)];
   return before === undefined || after === undefined ? undefined : after - before;
 }
 
@@ -74,7 +74,8 @@ export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | und
   while (step.done !== true) {
     const pendingBrackets: BracketRequest[] = [];
     for (const chat of step.value.filter(isThroughBalancer)) {
-      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, extraRowWaitMs(longestMs(latestResponses, chat)), cacheKey);
+      const bracket =
+        brackets.get(chat.key) ?? rowCountingBracket(counted, chat, extraRowWaitMs(longestMs(latestResponses, chat)), cacheKey);
       brackets.set(chat.key, bracket);
       // If counting failed, the bracket has finished without sending its chat and must not be awaited again.
       if (latestResponses?.get(bracket.key) === undefined) pendingBrackets.push(bracket);

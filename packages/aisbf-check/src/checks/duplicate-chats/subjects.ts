@@ -11,7 +11,7 @@ const MAX_TEST_CASES = 2;
  * Returns test cases for routes whose chats write exactly 1 usage row: a user calls a provider directly, without streaming. A user's own
  * provider is preferred, because other clients are least likely to use it.
  */
-export function countedCases(ctx: CheckContext, check: string): readonly TestCase[] {
+export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly TestCase[] {
   const { cluster, contract } = ctx;
   const candidates = cluster.routes.flatMap(({ id, model: modelName, identities, expect }) => {
     const model = contract.parseModel(modelName);

@@ -6,7 +6,7 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import { type Judging, resultOf } from '../core/judging.js';
+import { type Judging, valueOrEarlyResult } from '../core/judging.js';
 import { jsonOf } from '../core/responses.js';
 import { fail, needMissing, pass, withData } from '../core/results.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../probes/http.js';
@@ -43,7 +43,7 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
 /** Tests whether a node accepts a declared identity: a global token on a global endpoint, a user's token on that user's endpoint. */
 export function* judgeIdentity(ctx: CheckContext, node: string, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind, username } = identity;
-  if (kind === 'global') return withData<IdentitiesKind>(yield* resultOf(judgeGlobal(ctx, node, identity)), { kind });
+  if (kind === 'global') return withData<IdentitiesKind>(yield* valueOrEarlyResult(judgeGlobal(ctx, node, identity)), { kind });
   if (username === undefined) return needMissing('a username', `${id} has no username, so it has no path of its own`);
-  return withData<IdentitiesKind>(yield* resultOf(judgeUser(ctx, node, identity, username)), { kind });
+  return withData<IdentitiesKind>(yield* valueOrEarlyResult(judgeUser(ctx, node, identity, username)), { kind });
 }

@@ -6,8 +6,8 @@ import { needMissing } from '../core/results.js';
 import { judgeIdentity } from './accepted.js';
 import { judgeEnvironment, neighboursWithToken } from './environment.js';
 import type { IdentitiesKind } from './kind.js';
-import { judgeUnknown, withoutToken, withWrongToken } from './rejected.js';
-import { judgeRow } from './row.js';
+import { judgeUnknownCaller, withoutToken, withWrongToken } from './rejected.js';
+import { judgeIdentityRow } from './row.js';
 import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
@@ -63,9 +63,9 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   *judge({ node = '', identity: id = '', part }, ctx) {
     if (part === ENVIRONMENT) return yield* judgeEnvironment(ctx, node);
     const identity = identityOf(ctx.cluster, id);
-    if (part === ROW && identity !== undefined) return yield* judgeRow(ctx, identity);
+    if (part === ROW && identity !== undefined) return yield* judgeIdentityRow(ctx, identity);
     if (part !== ACCEPTED) {
-      const judgeCaller = isAuthenticationOff(ctx.cluster) ? judgeOpenNode : judgeUnknown;
+      const judgeCaller = isAuthenticationOff(ctx.cluster) ? judgeOpenNode : judgeUnknownCaller;
       return yield* judgeCaller(ctx, node, part === 'no-token' ? withoutToken : withWrongToken);
     }
     if (identity === undefined) return needMissing('an identity', `${id} is not declared`);

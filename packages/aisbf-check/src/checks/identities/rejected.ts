@@ -33,7 +33,7 @@ export const withWrongToken: UnknownCaller = {
 };
 
 /** Tests whether a node rejects an unknown caller with AISBF's own error response. */
-export function* judgeUnknown(
+export function* judgeUnknownCaller(
   ctx: CheckContext,
   node: string,
   { bearer, description: caller, expectedStatus, expectedRefusal }: UnknownCaller,

@@ -3,7 +3,7 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, notApplicable, pass } from '../core/results.js';
-import { isDeactivated, lookUpOwner, ownerRequest, type TokenOwner } from '../scenarios/token-owner.js';
+import { isDeactivated, lookUpOwner, type TokenOwner, tokenOwnerRequest } from '../scenarios/token-owner.js';
 import type { IdentitiesKind } from './kind.js';
 
 /** A property of an identity, with its value in the cluster file (`declared`) and in the database (`found`). */
@@ -28,9 +28,9 @@ function differenceOf({ username, role, scope }: Identity, owner: TokenOwner): D
  * Tests whether an identity's database row matches the cluster file. An unreadable database and a missing token are not failures here:
  * the database checks report the former, and the test cases of the nodes report the latter.
  */
-export function* judgeRow(ctx: CheckContext, identity: Identity): Judging<TestResult<IdentitiesKind>> {
+export function* judgeIdentityRow(ctx: CheckContext, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind } = identity;
-  const evidence = [ownerRequest(ctx, identity).key];
+  const evidence = [tokenOwnerRequest(ctx, identity).key];
   const lookup = yield* lookUpOwner(ctx, identity);
   if (lookup.kind === 'unread')
     return notApplicable('inconclusive', `MySQL does not say whose token ${id} has: ${lookup.why}`, evidence, { because: 'store' });

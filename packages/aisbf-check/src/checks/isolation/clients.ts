@@ -1,10 +1,10 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { declarationHint } from '../core/declare.js';
-import { completingRoutes, identityOf } from '../core/nodes.js';
+import { identityOf, routesExpectedToSucceed } from '../core/nodes.js';
 import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { whyChatIsImpossible } from '../scenarios/send-chat.js';
@@ -24,9 +24,9 @@ export interface ConcurrentClient {
 }
 
 /** Picks for each identity the first route that names one provider, which no other client uses. The result is cached for the run. */
-export const concurrentClients = oncePer((ctx: CheckContext): readonly ConcurrentClient[] => {
+export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly ConcurrentClient[] => {
   const clientsByIdentity = new Map<string, ConcurrentClient>();
-  for (const route of completingRoutes(ctx.cluster)) {
+  for (const route of routesExpectedToSucceed(ctx.cluster)) {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined || route.expect.streaming === true) continue;
     for (const id of route.identities) {

@@ -2,7 +2,7 @@ import type { Observation } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, together } from '../core/judging.js';
-import { completionOf } from '../scenarios/chat-result.js';
+import { sendForCompletion } from '../scenarios/chat-result.js';
 import { type ConcurrentClient, clientControlChat, concurrentClients } from './clients.js';
 import { CHATS_PER_CLIENT, type MarkedChat, markedChat } from './marked-chats.js';
 
@@ -18,7 +18,7 @@ export interface CompletedChat extends MarkedChat {
 function* sendMarkedChat(chat: MarkedChat): Judging<CompletedChat | undefined> {
   const { question: request } = chat;
   const observation = yield* observe(request);
-  const completion = yield* completionOf(request);
+  const completion = yield* sendForCompletion(request);
   if (completion?.text === undefined) return undefined;
   return { ...chat, text: completion.text, observation, ...omitUndefined({ servedBy: completion.servedBy }) };
 }
@@ -42,7 +42,7 @@ function* readyClients(ctx: CheckContext, node: string): Judging<readonly Concur
     concurrentClients(ctx).map(function* (client): Judging<ConcurrentClient | undefined> {
       const request = clientControlChat(ctx, node, client);
       if (request === undefined) return undefined;
-      const completion = yield* completionOf(request);
+      const completion = yield* sendForCompletion(request);
       return completion === undefined ? undefined : client;
     }),
   );

@@ -2,11 +2,11 @@ import type { Observation } from '../../model/observation.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext, Cost } from '../core/check.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
-import { fail, isUndeclared, needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../core/results.js';
-import { withoutSending } from '../core/without-sending.js';
-import { type ChatKind, chatResult } from '../scenarios/chat-result.js';
-import { routeChat } from '../scenarios/route-chat.js';
+import { isEffectAllowed } from '../core/nodes.js';
+import { fail, isSkippedForMissingSetting, needMissing, notApplicable, pass, spendsNotAllowed, unknown } from '../core/results.js';
+import { fromExistingResponses } from '../core/without-sending.js';
+import { type ChatKind, sendAndJudgeChat } from '../scenarios/chat-result.js';
+import { judgeRouteChat } from '../scenarios/route-chat.js';
 import { clientControlChat, concurrentClients } from './clients.js';
 import { type CompletedChat, sendConcurrentChats } from './concurrent-chats.js';
 import type { IsolationKind } from './kind.js';
@@ -17,7 +17,7 @@ import { CHATS_PER_CLIENT, markedChat, markedChatsIn } from './marked-chats.js';
 
 /** Returns the maximum cost for one node. Each client sends 1 ordinary chat, which shows that its provider works, and its marked chats. */
 export function concurrentCost(ctx: CheckContext): Cost {
-  const chats = allowed(ctx, 'spends') ? concurrentClients(ctx).length * (CHATS_PER_CLIENT + 1) : 0;
+  const chats = isEffectAllowed(ctx, 'spends') ? concurrentClients(ctx).length * (CHATS_PER_CLIENT + 1) : 0;
   return { requests: chats, completions: chats };
 }
 
@@ -70,23 +70,23 @@ const anyOverlap = (responses: readonly CompletedChat[]): boolean =>
 
 /** Looks for a client whose chat was skipped because the cluster file does not declare the user's role, and returns that chat's result. */
 function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
-  const chats = yield* withoutSending(ctx, (replayContext) =>
+  const chats = yield* fromExistingResponses(ctx, (replayContext) =>
     together(
       concurrentClients(ctx).map(({ identity, route }) =>
-        routeChat(replayContext, { check: 'isolation', node, identity: identity.id, route, entry: 'direct' }),
+        judgeRouteChat(replayContext, { check: 'isolation', node, identity: identity.id, route, entry: 'direct' }),
       ),
     ),
   );
   // The factors (node, identity, route) describe the single chat, so they must not be copied to this test case.
   const results = chats.map(({ verdict: { factors: _factors, ...result } }) => result);
-  return results.find(isUndeclared);
+  return results.find(isSkippedForMissingSetting);
 }
 
 /** Evaluates each client's first marked chat from the existing responses. Returns the reason for the first failure, if there is one. */
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
   const sent = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
-  const results = yield* withoutSending(ctx, (replayContext) =>
-    together(sent.map(({ question }) => attempt(chatResult(replayContext, question, {}, { status: 200 })))),
+  const results = yield* fromExistingResponses(ctx, (replayContext) =>
+    together(sent.map(({ question }) => attempt(sendAndJudgeChat(replayContext, question, {}, { status: 200 })))),
   );
   const evaluated = results.filter((result) => result.kind === 'value').map(({ value }) => value);
   return evaluated.find(({ status }) => status === 'fail')?.reason;
@@ -94,7 +94,7 @@ function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | 
 
 /** Tests that clients who send prompts to a node concurrently each get the response to their own prompt. */
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
-  if (!allowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
   const responses = yield* sendConcurrentChats(ctx, node);
   const identityIds = identityIdsOf(responses);
   const ordinaryChatKeys = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);

@@ -1,5 +1,5 @@
 import { digest } from '../../model/key.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
@@ -38,7 +38,7 @@ export function markedChat(ctx: CheckContext, node: string, client: ConcurrentCl
 }
 
 /** Maps each unique word of the run to its chat. */
-const markedChatsByWord = oncePer((ctx: CheckContext): ReadonlyMap<string, MarkedChat> => {
+const markedChatsByWord = memoizePerObject((ctx: CheckContext): ReadonlyMap<string, MarkedChat> => {
   const all = probedNodes(ctx.cluster).flatMap(({ id }) =>
     concurrentClients(ctx).flatMap((client) =>
       Array.from({ length: CHATS_PER_CLIENT }, (_, nth) => markedChat(ctx, id, client, nth)).flat(),

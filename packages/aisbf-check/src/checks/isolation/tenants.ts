@@ -4,13 +4,13 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext, Cost } from '../core/check.js';
 import { declarationHint } from '../core/declare.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
-import { allowed, identityOf, probedNodes } from '../core/nodes.js';
+import { identityOf, isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
 import { fail, needMissing, pass, spendsNotAllowed, unknown, worst } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { chatRequest, promptFor } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { type Completion, chatResult, completionOf } from '../scenarios/chat-result.js';
+import { type Completion, sendAndJudgeChat, sendForCompletion } from '../scenarios/chat-result.js';
 import { sendChat } from '../scenarios/send-chat.js';
 import type { IsolationKind } from './kind.js';
 import { type GlobalRoute, globalRoutesOf, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
@@ -32,7 +32,7 @@ const MAX_READS = 8;
 
 /** Returns the maximum cost for one route. Each identity may send an original chat and a tenant's chat. */
 export function tenantsCost(ctx: CheckContext): Cost {
-  const chats = allowed(ctx, 'spends') ? MAX_PROVIDER_CHATS + 2 * ctx.cluster.identities.length : 0;
+  const chats = isEffectAllowed(ctx, 'spends') ? MAX_PROVIDER_CHATS + 2 * ctx.cluster.identities.length : 0;
   return { requests: MAX_READS + chats, completions: chats };
 }
 
@@ -52,7 +52,7 @@ function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, exclude
     for (const identity of others) {
       const sent = yield* attempt(sendChat(ctx, toNode(node), { identity, model }));
       if (sent.kind !== 'value') continue;
-      const completion = yield* completionOf(sent.value);
+      const completion = yield* sendForCompletion(sent.value);
       if (completion !== undefined) return { node, identity, request: sent.value, completion };
     }
   }
@@ -121,7 +121,7 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
       ...data,
       meaning: tenantResponse.code,
     });
-  return yield* chatResult(ctx, request, data);
+  return yield* sendAndJudgeChat(ctx, request, data);
 }
 
 /** Tests whether users whose rotation or autoselect has the same id as a global route get the responses of other clients. */
@@ -137,7 +137,7 @@ export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): J
   if (tenants === undefined)
     return unknown('inconclusive', 'the query for users returned no rows', evidence, { because: 'foreign-answer' });
   if (tenants.length === 0) return pass(`no user has a rotation or autoselect of the id ${id}`, evidence, { id });
-  if (!allowed(ctx, 'spends'))
+  if (!isEffectAllowed(ctx, 'spends'))
     return spendsNotAllowed(`${tenants.length} users have a rotation or autoselect ${id}, what they are served is shown by a completion`);
   const attempts = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, globalRoute, tenant))));
   // An attempt that ended early holds its test result in `verdict`.

@@ -1,7 +1,7 @@
 import { digest } from '../../model/key.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { type Judging, observe } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
@@ -55,7 +55,7 @@ export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable(ctx) {
-    if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
+    if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     return Object.keys(ctx.contract.requiredColumns).length === 0 ? 'the contract names no columns' : undefined;
   },
   needs: () => [[]], // The check only reads, so it needs no permission.

@@ -6,11 +6,11 @@ import { attempt, type Judging, together } from '../core/judging.js';
 import { globalIdentities, probedNodes } from '../core/nodes.js';
 import { needMissing, pass } from '../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
-import { bodyOf, worstOf } from '../scenarios/endpoint.js';
+import { fetchJsonBody, worstOf } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import { judgeConnections } from './connections.js';
 import type { NodeHealthKind } from './kind.js';
-import { judgeSteady, steadyCompletions, steadyRequests } from './steady.js';
+import { judgeConsistentResponses, maxSteadyCompletions, maxSteadyRequests } from './steady.js';
 
 const CHECK = 'node-health';
 const CONNECTIONS = 'connections';
@@ -37,7 +37,7 @@ function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeH
   const { endpoint, bearers } = healthProbeOf(ctx);
   const { path } = ctx.contract.endpoints[endpoint];
   const requests = bearers.map((bearer) => getRequest(ctx, { to: toNode(node), bearer, path }));
-  const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, endpoint))));
+  const attempts = yield* together(requests.map((request) => attempt(fetchJsonBody(ctx, request, endpoint))));
   const success = attempts.find((tried) => tried.kind === 'value');
   if (success === undefined) return worstOf(attempts) ?? needMissing('a way to ask for health', 'no identity can request health');
   const fallbackNote = endpoint === 'root' ? '; no global identity is declared, so its public root was requested instead of health' : '';
@@ -64,11 +64,11 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
       { check: CHECK, node: id, part: STEADY },
     ]),
   worstCase({ node = '', part }, ctx) {
-    if (part === STEADY) return { requests: steadyRequests(ctx, node), completions: steadyCompletions(ctx, node) };
+    if (part === STEADY) return { requests: maxSteadyRequests(ctx, node), completions: maxSteadyCompletions(ctx, node) };
     return { requests: part === CONNECTIONS ? connectionRequests(ctx, node).length : healthProbeOf(ctx).bearers.length, completions: 0 };
   },
   judge({ node = '', part }, ctx) {
-    if (part === STEADY) return judgeSteady(ctx, node);
+    if (part === STEADY) return judgeConsistentResponses(ctx, node);
     return part === CONNECTIONS ? judgeConnections(ctx, node) : judgeHealth(ctx, node);
   },
 });

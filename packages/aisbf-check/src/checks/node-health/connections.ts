@@ -3,14 +3,14 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { fail, notApplicable, pass, worst } from '../core/results.js';
-import { bodyOf } from '../scenarios/endpoint.js';
+import { fetchJsonBody } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import type { NodeHealthKind } from './kind.js';
 
 /** Tests that the node serves each of several `GET /` requests, all on new connections. */
 export function* judgeConnections(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const requests = connectionRequests(ctx, node);
-  const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, 'root'))));
+  const attempts = yield* together(requests.map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
   // An attempt ends early if the request fails, and then holds the test result in `verdict`.
   const failures = attempts.filter((tried) => tried.kind === 'ended').map(({ verdict }) => verdict);
   const lost = failures.filter(({ code }) => code === 'no-answer');

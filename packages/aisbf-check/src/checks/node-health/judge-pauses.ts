@@ -7,7 +7,7 @@ import { type Judging, observeAll, together } from '../core/judging.js';
 import { fail } from '../core/results.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { withoutQueuedRequests } from '../scenarios/queued-requests.js';
-import { undisturbed } from '../scenarios/repeated-reads.js';
+import { notBehindLongResponses } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 import { nodeExchanges } from './traffic.js';
 import { watchNode } from './watch.js';
@@ -118,7 +118,7 @@ export function* judgePauses(
   const controlTraffic = controls.map(earlierTraffic);
   // Delays with another explanation, such as waiting behind this run's own requests, are left out.
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
-  if (!seemsToPause(undisturbed(unqueued, controlTraffic.flat()))) return undefined;
+  if (!seemsToPause(notBehindLongResponses(unqueued, controlTraffic.flat()))) return undefined;
   const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
   if (!comparison.pausesMoreOften || !comparison.exceedsJitter) return undefined;
   const { pauseCount, controlPauseCount, responseCount, late, longestMs } = comparison;

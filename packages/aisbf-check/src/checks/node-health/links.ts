@@ -1,14 +1,14 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import type { TestResult } from '../../model/test-result.js';
 import { delayPatternOf } from '../../patterns/delay-pattern.js';
-import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
+import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import { needsTokenLookup } from '../../patterns/series.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import { withoutQueuedRequests } from '../scenarios/queued-requests.js';
-import { cacheReadIn, lateReadIn, repeatLate } from '../scenarios/repeated-reads.js';
+import { cacheReadIn, repeatSlowRead, slowReadToRepeat } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 
 /** Responses that waited for the same dependency arrive within this time of each other. */
@@ -23,7 +23,7 @@ const providerOf = ({ request }: Exchange): string | undefined => request.factor
 function chatsWaitedForSameDependency(exchanges: readonly Exchange[], otherNodesExchanges: readonly Exchange[]): boolean {
   const isLateOnlyHere = (chat: Exchange): boolean => {
     const sameProviderChats = otherNodesExchanges.filter((other) => providerOf(other) === providerOf(chat));
-    return lateAlone([chat], sameProviderChats, PAUSE_MS).length > 0;
+    return lateWhileOthersFast([chat], sameProviderChats, PAUSE_MS).length > 0;
   };
   const chats = exchanges.filter((exchange) => providerOf(exchange) !== undefined);
   const lateChats = chats.filter((chat) => chat.tookMs >= PAUSE_MS && isLateOnlyHere(chat));
@@ -33,7 +33,7 @@ function chatsWaitedForSameDependency(exchanges: readonly Exchange[], otherNodes
 
 /** Returns a read that was late only on this node. If only chats were late, it returns a read that needs Redis, as chats do. */
 function findSuspectRead(exchanges: readonly Exchange[], otherNodesExchanges: readonly Exchange[]) {
-  const lateRead = lateReadIn(exchanges, otherNodesExchanges);
+  const lateRead = slowReadToRepeat(exchanges, otherNodesExchanges);
   if (lateRead !== undefined) return lateRead;
   return chatsWaitedForSameDependency(exchanges, otherNodesExchanges) ? cacheReadIn(exchanges) : undefined;
 }
@@ -51,7 +51,7 @@ export function* judgeLinks(
   const suspectRead = findSuspectRead(exchanges, otherNodes.flatMap(earlierTraffic));
   if (suspectRead === undefined) return undefined;
   // The read is repeated on this node and on the others, to confirm the delay and find its pattern.
-  const delay = yield* repeatLate(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
+  const delay = yield* repeatSlowRead(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
   if (delay === undefined) return undefined;
   const { request } = suspectRead;
   const neededStores = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];

@@ -2,7 +2,7 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { countFailureStreaks, countOutages } from '../../patterns/outages.js';
 import { sampleOf } from '../../patterns/sample.js';
-import { isDecidedByKind } from './traffic.js';
+import { failsByRequestKind } from './traffic.js';
 
 // Finds the periods in which a node was down. An exchange is a request with its outcome: `http` holds the response, and `lost` the class of
 // the network error if there was none.
@@ -38,13 +38,13 @@ const samplesOf = (exchanges: readonly Exchange[]) =>
 
 /** True if the node both served requests and seemed down, and the failures are not limited to certain kinds of request. */
 const mayHaveOutages = (exchanges: readonly Exchange[]): boolean =>
-  exchanges.some(isDown) && exchanges.some(isServed) && !isDecidedByKind(exchanges, isDown);
+  exchanges.some(isDown) && exchanges.some(isServed) && !failsByRequestKind(exchanges, isDown);
 
 /**
  * True if more requests could clarify the node's behaviour: it was down, and outages are neither proven nor ruled out, or it has not come
  * back yet. A single reset connection is not enough.
  */
-export function isUnsettled(exchanges: readonly Exchange[]): boolean {
+export function needsMoreOutagePolls(exchanges: readonly Exchange[]): boolean {
   if (!mayHaveOutages(exchanges)) return false;
   const failures = exchanges.filter(isDown);
   const isSingleGlitch = failures.length === 1 && failures[0]?.lost !== 'refused';

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { sampleOf } from '../../patterns/sample.js';
-import { isDecidedByKind } from './traffic.js';
+import { failsByRequestKind } from './traffic.js';
 
 /** Fewer rejections may be chance or a restart. */
 const MIN_REJECTIONS = 3;
@@ -24,7 +24,7 @@ export function overloadRejectionsOf(exchanges: readonly Exchange[]): OverloadRe
   const served = exchanges.filter((exchange) => exchange.http !== undefined && !isTooBusy(exchange));
   if (rejected.length < MIN_REJECTIONS || served.length === 0) return undefined;
   // If only certain kinds of request are rejected, load is not the cause.
-  if (isDecidedByKind(exchanges, isTooBusy)) return undefined;
+  if (failsByRequestKind(exchanges, isTooBusy)) return undefined;
   const failurePattern = failurePatternOf(exchanges.map((exchange) => sampleOf(exchange, isTooBusy(exchange))));
   const limit = failurePattern?.pattern === 'by-load' ? failurePattern.limit : undefined;
   return { lost: rejected, of: exchanges.length, limit: limit ?? 0 };

@@ -3,11 +3,11 @@ import { context } from '../../../testing/checks/context.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { exchangeOf } from '../../contracts/exchange.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { detectConstantSlowness } from '../../patterns/slowness.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
-import { isUnsettled, outagesOf } from './outages.js';
+import { needsMoreOutagePolls, outagesOf } from './outages.js';
 import { overloadRejectionsOf } from './overload.js';
-import { responseSizesOf, stalledOf } from './sizes.js';
+import { detectLostLargeResponses, responseSizesOf } from './sizes.js';
 import { slowTransferOf } from './transfer.js';
 import { findWorkerDisagreement, hasErrors } from './workers.js';
 
@@ -46,19 +46,19 @@ describe('outage detection', () => {
   });
 
   it('keeps watching a node that has not come back or whose pattern is still unclear', () => {
-    expect(isUnsettled(every(50, 100, (index) => (index > 40 ? refused : undefined)))).toBe(true);
-    expect(isUnsettled(every(50, 100, (index) => (index === 40 ? refused : undefined)))).toBe(true);
+    expect(needsMoreOutagePolls(every(50, 100, (index) => (index > 40 ? refused : undefined)))).toBe(true);
+    expect(needsMoreOutagePolls(every(50, 100, (index) => (index === 40 ? refused : undefined)))).toBe(true);
   });
 
   it.each([3, 5])('does not treat the loss of 1 connection in %i as an outage, and stops watching', (k) => {
     const own = every(60, 100, (index) => (index % k === 0 ? { lost: 'reset' } : undefined));
     expect(outagesOf(own)).toBeUndefined();
-    expect(isUnsettled(own)).toBe(false);
+    expect(needsMoreOutagePolls(own)).toBe(false);
   });
 
   it('ignores a single reset connection', () => {
     const own = every(60, 100, (index) => (index === 7 ? { lost: 'reset' } : undefined));
-    expect([outagesOf(own), isUnsettled(own)]).toEqual([undefined, false]);
+    expect([outagesOf(own), needsMoreOutagePolls(own)]).toEqual([undefined, false]);
   });
 });
 
@@ -67,7 +67,7 @@ describe('a proxy that rejects one kind of request', () => {
   const own = every(60, 100, (index) => (index % 3 === 0 ? { ...page, path: '/api/u/ada/models' } : undefined));
 
   it('is neither an outage nor a concurrency limit, and is not watched', () => {
-    expect([outagesOf(own), overloadRejectionsOf(own), isUnsettled(own)]).toEqual([undefined, undefined, false]);
+    expect([outagesOf(own), overloadRejectionsOf(own), needsMoreOutagePolls(own)]).toEqual([undefined, undefined, false]);
   });
 
   it('counts as a failure pattern if the same requests are served at other times', () => {
@@ -94,7 +94,7 @@ describe('size-dependent response loss', () => {
     [8000, 2800, 9000],
   ])('is detected above %i bytes', (limit, arrivedBytes, stalledBytes) => {
     expect(
-      stalledOf(
+      detectLostLargeResponses(
         losing((length) => length > limit),
         lengths,
       ),
@@ -106,7 +106,7 @@ describe('size-dependent response loss', () => {
       const { http } = sent;
       return http === undefined || http.body.length < 1000 ? sent : { ...sent, http: { ...http, incomplete: true } };
     });
-    expect(stalledOf(own, lengths)).toMatchObject({ arrivedBytes: 700, stalledBytes: 2800 });
+    expect(detectLostLargeResponses(own, lengths)).toMatchObject({ arrivedBytes: 700, stalledBytes: 2800 });
   });
 
   it.each(['refused', 'reset'] as const)('is not reported if the node is down early in the run, with connections %s', (lost) => {
@@ -116,12 +116,12 @@ describe('size-dependent response loss', () => {
       body: 'x'.repeat(230),
       ...(isDown(index) ? { lost: index < 5 ? 'reset' : lost } : {}),
     }));
-    expect(stalledOf(own, lengths)).toBeUndefined();
+    expect(detectLostLargeResponses(own, lengths)).toBeUndefined();
   });
 
   it('is not reported for bodies shorter than their headers, which a node loses while it waits for its store', () => {
     expect(
-      stalledOf(
+      detectLostLargeResponses(
         losing((length) => length !== 230),
         lengths,
       ),
@@ -130,13 +130,13 @@ describe('size-dependent response loss', () => {
 
   it('is not reported if responses of any size are lost', () => {
     expect(
-      stalledOf(
+      detectLostLargeResponses(
         losing((_, index) => index % 3 === 0),
         lengths,
       ),
     ).toBeUndefined();
     expect(
-      stalledOf(
+      detectLostLargeResponses(
         losing((length) => length < 100),
         lengths,
       ),
@@ -233,7 +233,7 @@ describe('a node counts as slow', () => {
   const responses = (ms: number, count = 6): readonly Exchange[] => every(count, 10, () => ({ tookMs: ms }));
 
   it('if its fastest response takes 200 ms and many times as long as that of another node', () => {
-    expect(slownessOf(responses(200), [...responses(180), ...responses(20)])).toMatchObject({ ms: 200, othersMs: 20, of: 6 });
+    expect(detectConstantSlowness(responses(200), [...responses(180), ...responses(20)])).toMatchObject({ ms: 200, othersMs: 20, of: 6 });
   });
 
   it.each([
@@ -242,7 +242,7 @@ describe('a node counts as slow', () => {
     ['there is no other node', responses(1200), []],
     ['few responses came', responses(1200, 5), [responses(20)]],
   ])('but not if %s', (_, own, others) => {
-    expect(slownessOf(own, others.flat())).toBeUndefined();
+    expect(detectConstantSlowness(own, others.flat())).toBeUndefined();
   });
 });
 

@@ -66,7 +66,7 @@ function isExplainedBySize(exchanges: readonly Exchange[], broken: readonly Exch
  * if the same responses arrive at other times, or if too few failed.
  * @param sizeByKind the expected response sizes, from {@link responseSizesOf}
  */
-export function stalledOf(
+export function detectLostLargeResponses(
   exchanges: readonly Exchange[],
   sizeByKind: ReadonlyMap<string, number>,
   minStalled = MIN_STALLED_RESPONSES,

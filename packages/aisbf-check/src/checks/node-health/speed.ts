@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { detectConstantSlowness } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { fail } from '../core/results.js';
@@ -28,8 +28,8 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   // First all reads are compared, and then only new connections, because connecting may be the only slow step.
   const reads = responses.filter(({ request }) => request.method === 'GET');
   const othersOnNewConnections = others.filter(({ request }) => request.fresh);
-  const generalSlowness = slownessOf(reads, others);
-  const slowness = generalSlowness ?? slownessOf(onNewConnections, othersOnNewConnections);
+  const generalSlowness = detectConstantSlowness(reads, others);
+  const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
   const { quickest, of: responseCount, ms, othersMs } = slowness;
   const isOnlySlowToConnect = generalSlowness === undefined;

@@ -1,27 +1,27 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
-import { seriesOf } from '../../patterns/series.js';
+import { groupRequestsBySite } from '../../patterns/series.js';
 import { severalNodesStoodStill } from '../../patterns/standstills.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, attempt, type Judging, observeAll, together } from '../core/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js';
 import { fail, notApplicable, pass } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { asIdentity, getRequest, longResponseRequest, toNode } from '../probes/http.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery, PADDING_BYTES } from '../scenarios/delivery.js';
-import { bodyOf } from '../scenarios/endpoint.js';
+import { fetchJsonBody } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import { maxRepeatedCalls, repeatCalls } from '../scenarios/repeated-calls.js';
-import { maxRepeatedReads, repeatFailed } from '../scenarios/repeated-reads.js';
+import { maxRepeatedReads, repeatFailedRead } from '../scenarios/repeated-reads.js';
 import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
 import type { NodeHealthKind } from './kind.js';
 import { judgeLinks } from './links.js';
 import { outagesOf } from './outages.js';
 import { overloadRejectionsOf } from './overload.js';
-import { responseSizesOf, stalledOf, withMinimumSize } from './sizes.js';
+import { detectLostLargeResponses, responseSizesOf, withMinimumSize } from './sizes.js';
 import { judgeSpeed, SPEED_REQUESTS } from './speed.js';
-import { nodeExchanges, trafficOf } from './traffic.js';
+import { exchangesByNodeOf, nodeExchanges } from './traffic.js';
 import { slowTransferOf } from './transfer.js';
 import { watchNode, watchRequests } from './watch.js';
 import { findWorkerDisagreement, hasErrors } from './workers.js';
@@ -62,11 +62,11 @@ const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpReque
   Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
 
 /** Waits for all other checks and indexes their traffic. The cache key is constant, so the test cases of all nodes share the result. */
-const runTraffic = shared(
+const runTraffic = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined) {
     const observations = [...(yield* afterAll()).all()];
-    const byNode = trafficOf(observations);
+    const byNode = exchangesByNodeOf(observations);
     const trafficEntries = [...byNode];
     // On these nodes, identical requests fail intermittently with a server error.
     const failingNodes = new Set(trafficEntries.filter(([, exchanges]) => hasErrors(exchanges)).map(([node]) => node));
@@ -76,7 +76,7 @@ const runTraffic = shared(
     const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
     const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
     // A series holds the requests that passed one `site`: a component such as a node, or its link to a dependency.
-    const series = hasFailures ? seriesOf(directToNodes, ctx.cluster) : [];
+    const series = hasFailures ? groupRequestsBySite(directToNodes, ctx.cluster) : [];
     const seriesWithFailures = series.filter(
       ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
     );
@@ -98,10 +98,12 @@ function* judgeSizes(
   // The response repeats the padding, so its minimum size is known even if no node delivered it.
   const sizes = paddedRequest === undefined ? measuredSizes : withMinimumSize(measuredSizes, paddedRequest, 2 * PADDING_BYTES);
   const minStalledForSuspicion = 1;
-  const needsConfirmation = stalledOf(exchanges, sizes, minStalledForSuspicion) !== undefined && stalledOf(exchanges, sizes) === undefined;
+  const needsConfirmation =
+    detectLostLargeResponses(exchanges, sizes, minStalledForSuspicion) !== undefined &&
+    detectLostLargeResponses(exchanges, sizes) === undefined;
   let confirmations: readonly Exchange[] = [];
   if (needsConfirmation) confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
-  const stalled = stalledOf([...exchanges, ...confirmations], sizes);
+  const stalled = detectLostLargeResponses([...exchanges, ...confirmations], sizes);
   if (stalled === undefined) return undefined;
   const { lost, arrivedBytes, stalledBytes } = stalled;
   const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
@@ -178,9 +180,9 @@ const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probed
  * Tests whether a node treats identical requests alike, regardless of time, response size, concurrency and worker process. It evaluates
  * the traffic that all checks sent to the node, and reports the first pattern that it finds.
  */
-export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
+export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judging<Result> {
   yield* observeAll([...tokenLookupRequests(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
-  const roots = yield* together(connectionRequests(ctx, node).map((request) => attempt(bodyOf(ctx, request, 'root'))));
+  const roots = yield* together(connectionRequests(ctx, node).map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
   const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* runTraffic(
     ctx,
     undefined,
@@ -209,7 +211,7 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
   /** Looks for one kind of read that is late. A read that failed is only repeated, to give the later diagnosis more samples. */
   function* judgeSingleRead(): Judging<Result | undefined> {
     if (failedSeries !== undefined) {
-      yield* repeatFailed(ctx, toNode(node), failedSeries.samples, allExchanges);
+      yield* repeatFailedRead(ctx, toNode(node), failedSeries.samples, allExchanges);
       return undefined;
     }
     if (!areTimingsMeaningful) return undefined;
@@ -243,12 +245,12 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
 }
 
 /** Returns the maximum number of chat completions for one node. */
-export const steadyCompletions = (ctx: CheckContext, node: string): number =>
+export const maxSteadyCompletions = (ctx: CheckContext, node: string): number =>
   isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
 
 /** Returns the maximum number of requests for one node. */
-export const steadyRequests = (ctx: CheckContext, node: string): number =>
-  steadyCompletions(ctx, node) +
+export const maxSteadyRequests = (ctx: CheckContext, node: string): number =>
+  maxSteadyCompletions(ctx, node) +
   tokenLookupRequests(ctx, node).length +
   connectionRequests(ctx, node).length +
   DELIVERY_REQUESTS +

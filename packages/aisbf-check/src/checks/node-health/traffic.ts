@@ -11,7 +11,7 @@ export const nodeExchanges = (observations: Iterable<Observation>): readonly Exc
   httpExchanges(observations).filter((exchange) => exchange.request.to.kind === 'node' && !isUninformative(exchange));
 
 /** Groups the requests by node, in sending order. */
-export function trafficOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {
+export function exchangesByNodeOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {
   const byNode = new Map<string, Exchange[]>();
   for (const exchange of nodeExchanges(observations)) {
     const node = destinationName(exchange.request.to);
@@ -30,7 +30,7 @@ const kindOf = ({ request: { method, path } }: Exchange): string => `${method} $
  * True if the failures depend on the kind of request rather than on time or load: no request of a failing kind ever succeeded, while other
  * kinds succeeded between the failures.
  */
-export function isDecidedByKind(exchanges: readonly Exchange[], fails: (exchange: Exchange) => boolean): boolean {
+export function failsByRequestKind(exchanges: readonly Exchange[], fails: (exchange: Exchange) => boolean): boolean {
   const succeeds = (exchange: Exchange): boolean => exchange.http !== undefined && !fails(exchange);
   const servedKinds = new Set(exchanges.filter(succeeds).map(kindOf));
   if (exchanges.some((exchange) => fails(exchange) && servedKinds.has(kindOf(exchange)))) return false;

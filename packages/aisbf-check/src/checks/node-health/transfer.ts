@@ -1,6 +1,6 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { bodyBytes } from '../../contracts/http-response.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { detectConstantSlowness } from '../../patterns/slowness.js';
 
 /** Shorter bodies arrive together with their headers. */
 const MIN_LONG_RESPONSE_BYTES = 4000;
@@ -21,6 +21,6 @@ const transfersOf = (exchanges: readonly Exchange[]) =>
 /** Detects a link with low bandwidth: even the node's fastest long response transfers slowly, while those of another node do not. */
 export function slowTransferOf(exchanges: readonly Exchange[], otherNodesTraffic: readonly (readonly Exchange[])[]) {
   // A run has few long responses, so a single one is enough (`fewest`).
-  const slow = slownessOf(transfersOf(exchanges), otherNodesTraffic.flatMap(transfersOf), { fewest: 1 });
+  const slow = detectConstantSlowness(transfersOf(exchanges), otherNodesTraffic.flatMap(transfersOf), { fewest: 1 });
   return slow && { ...slow, bytes: slow.quickest[0]?.bytes ?? 0 };
 }

@@ -2,9 +2,9 @@ import type { Exchange } from '../../contracts/exchange.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
+import { isEffectAllowed } from '../core/nodes.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { isUnsettled } from './outages.js';
+import { needsMoreOutagePolls } from './outages.js';
 import { nodeExchanges } from './traffic.js';
 
 // Polls a node with `GET /` to find out whether it goes down and comes back.
@@ -28,7 +28,7 @@ export function watchRequests(ctx: CheckContext, node: string): readonly HttpReq
 /** True if the node has responded to every request so far, but the observation period (`limits.observeMs`) is not over yet. */
 function needsLongerObservation(ctx: CheckContext, exchanges: readonly Exchange[]): boolean {
   // A run that may not spend tokens is meant to be quick, so it is never extended.
-  if (!allowed(ctx, 'spends')) return false;
+  if (!isEffectAllowed(ctx, 'spends')) return false;
   const observedMs = exchanges.at(-1)?.toMs ?? 0;
   return observedMs < ctx.cluster.limits.observeMs && exchanges.every(({ http }) => http !== undefined);
 }
@@ -38,7 +38,7 @@ export function* watchNode(ctx: CheckContext, node: string, earlierExchanges: re
   let exchanges = earlierExchanges;
   for (const request of watchRequests(ctx, node)) {
     // A node is "unsettled" if it was down, and it is not back yet or the pattern of its failures is still unclear.
-    const shouldPoll = isUnsettled(exchanges) || needsLongerObservation(ctx, exchanges);
+    const shouldPoll = needsMoreOutagePolls(exchanges) || needsLongerObservation(ctx, exchanges);
     if (!shouldPoll) break;
     const observation = yield* observe(request);
     exchanges = [...exchanges, ...nodeExchanges([observation])];

@@ -70,7 +70,7 @@ async function checksIn(file: string): Promise<readonly Check[]> {
 }
 
 /** Returns the built-in checks, followed by the custom checks next to the cluster file. @throws {OwnCheckError} */
-export async function checksFor(clusterFile: string): Promise<readonly Check[]> {
+export async function loadBuiltInAndOwnChecks(clusterFile: string): Promise<readonly Check[]> {
   const custom = await loadOwnChecks(clusterFile);
   // A custom check replaces a built-in one with the same id. `loadOwnChecks` allows that only for the id `specs`.
   return [...allChecks.filter(({ id }) => !custom.some((check) => check.id === id)), ...custom];

@@ -3,16 +3,16 @@ import type { Effect } from '../../model/effect.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { attempt, type Judging } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
+import { isEffectAllowed } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
-import { hasPrefixes, judgeDeclared } from './declared.js';
+import { hasPrefixes, judgeDeclaredPrefixes } from './declared.js';
 import { redisWithDefaultPrefix } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { judgeNeighbour } from './neighbour.js';
 import { strayReaderCost } from './stray-reader.js';
-import { judgeStrays } from './strays.js';
+import { judgeStrayKeys } from './strays.js';
 
 const CHECK = 'prefix-isolation';
 /** Before a rotation (a group of models) is called, each of its members gets a direct chat. The cost estimate assumes at most this many. */
@@ -30,7 +30,7 @@ const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefin
 
 function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
   const { redis } = ctx.cluster;
-  if (!allowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
   if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
   return yield* judgeNeighbour(ctx, redis, neighbour);
 }
@@ -45,7 +45,7 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
-  notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
+  notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
   // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
   needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
   // These are the test cases.
@@ -62,15 +62,15 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
       return { requests: redisScans + requests, completions };
     }
     const neighbour = neighbourOf(ctx, testCase);
-    if (neighbour === undefined || !allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (neighbour === undefined || !isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
     const isDirect = model?.kind === 'provider' || model?.kind === 'user-provider';
     const memberChats = isDirect ? 0 : MAX_MEMBERS;
     return { requests: MAX_NEIGHBOUR_REQUESTS + memberChats, completions: 1 + memberChats };
   },
   *judge(testCase, ctx) {
-    if (testCase.part === 'declared') return judgeDeclared(ctx);
-    if (testCase.part === 'strays') return yield* judgeStrays(ctx);
+    if (testCase.part === 'declared') return judgeDeclaredPrefixes(ctx);
+    if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
     const neighbour = neighbourOf(ctx, testCase);
     const judged = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
     const result: TestResult<PrefixIsolationKind> = judged.kind === 'value' ? judged.value : judged.verdict;

@@ -30,7 +30,7 @@ function findOverlaps(ctx: CheckContext): readonly Overlap[] {
 }
 
 /** Tests that the declared prefixes of different environments do not overlap. It reads only the cluster file. */
-export function judgeDeclared(ctx: CheckContext): TestResult<PrefixIsolationKind> {
+export function judgeDeclaredPrefixes(ctx: CheckContext): TestResult<PrefixIsolationKind> {
   const prefixOverlaps = findOverlaps(ctx);
   const [first] = prefixOverlaps;
   if (first === undefined) return pass('no prefix of this environment overlaps with a prefix of a neighbour', []);

@@ -3,7 +3,7 @@ import type { RedisTarget } from '../../cluster-file/cluster.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import type { PrefixIsolationKind } from './kind.js';
-import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
+import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
 // Finds other environments that may share cached responses with this cluster, because both use AISBF's default prefix in one Redis.
 // Each environment has 2 key prefixes: a cache prefix for provider state, and a response prefix for cached responses. "Neighbours" are the
@@ -30,9 +30,9 @@ export function redisWithDefaultPrefix({ cluster: { redis }, contract }: CheckCo
 
 /** Returns the cache prefixes under which nodes keep provider state, or undefined if the scan was incomplete. */
 function* scanCachePrefixes(): Judging<readonly string[] | undefined> {
-  const scan = yield* readOptionally({ name: 'scan', pattern: `*${PROVIDER_SWITCH_KEY}*` });
+  const scan = yield* readOptionally({ name: 'scan', pattern: `*${PROVIDER_DISABLED_KEY_PREFIX}*` });
   if (scan?.keys === undefined || scan.truncated === true) return undefined;
-  return uniq(scan.keys.map((key) => key.slice(0, key.indexOf(PROVIDER_SWITCH_KEY))));
+  return uniq(scan.keys.map((key) => key.slice(0, key.indexOf(PROVIDER_DISABLED_KEY_PREFIX))));
 }
 
 /** Returns the undeclared prefixes in use, but only if there are more of them than the declared environments could account for. */

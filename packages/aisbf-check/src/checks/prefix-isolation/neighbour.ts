@@ -9,13 +9,13 @@ import { cacheKeyOf } from '../probes/chat.js';
 import {
   anyPrefixScanRequest,
   type CachedChat,
-  cachedChat,
   providerEndpoint,
+  sendChatAndReadCache,
   TTL_KEY_MISSING,
   ttlOf,
   whyNoTtl,
 } from '../scenarios/cached-chat.js';
-import { chatResult } from '../scenarios/chat-result.js';
+import { sendAndJudgeChat } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
 import { queryRedis } from '../scenarios/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
@@ -55,7 +55,7 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
           { key: theirPrefix + unprefixedKey, until: { kind: 'key-exists' as const } },
           { key: ourKey, until: { kind: 'once' as const } },
         ];
-  const sent = yield* cachedChat(ctx, to, chat, lookups);
+  const sent = yield* sendChatAndReadCache(ctx, to, chat, lookups);
   return { unprefixedKey, theirPrefix, ...sent };
 }
 
@@ -112,7 +112,7 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const sent = tried.value;
   const unanswered = withoutResponse(sent.bracket, sent.outcome);
   if (unanswered !== undefined) return unanswered;
-  const chatOutcome = yield* chatResult(ctx, sent.chat);
+  const chatOutcome = yield* sendAndJudgeChat(ctx, sent.chat);
   if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
   const evidence = [sent.bracket.key, sent.chat.key];
   const ourEntryIndex = sent.bracket.after.length - 1;

@@ -5,7 +5,7 @@ import { redisRequest } from '../probes/redis.js';
 import { queryRedis } from '../scenarios/redis.js';
 
 /** Below its cache prefix, a node keeps this key for each provider and reads it for every chat (see docs/internals/aisbf 5.2). */
-export const PROVIDER_SWITCH_KEY = 'aisbf:provider_manual_disabled:global:';
+export const PROVIDER_DISABLED_KEY_PREFIX = 'aisbf:provider_manual_disabled:global:';
 
 /**
  * Sends a Redis command that the result of the test case does not depend on. Returns undefined if Redis did not respond.

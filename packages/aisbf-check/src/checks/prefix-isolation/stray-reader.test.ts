@@ -4,7 +4,7 @@ import { answered, unanswered } from '../../../testing/checks/outcomes.js';
 import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { replay } from '../core/check-driver.js';
-import { notSent } from '../core/not-sent.js';
+import { notSentPlaceholder } from '../core/not-sent.js';
 import { findStrayReader } from './stray-reader.js';
 
 /** @param reads whether the stray key is read while this request is in flight */
@@ -22,7 +22,7 @@ function readerWhere(reads: (request: ProbeRequest) => boolean, isDenied = false
     return isDenied ? unanswered('store-denied') : { kind: 'answered', answer: { kind: 'redis', idleSeconds } };
   }
   return replay(findStrayReader(ctx, [ours]), { get: () => undefined, all: () => [] }, (request) => ({
-    ...notSent(request),
+    ...notSentPlaceholder(request),
     outcome: outcomeOf(request),
   })).value;
 }

@@ -1,11 +1,11 @@
 import type { CheckContext, Cost } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
-import { allowed, identityOf, probedNodes } from '../core/nodes.js';
+import { identityOf, isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { globLiteral } from '../probes/redis.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
+import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
 // Finds the node that uses a stray key, which is a Redis key under a prefix that the cluster file does not declare.
 // For every chat, a node reads the provider's on/off switch (`PROVIDER_DISABLED_KEY_PREFIX`) under the prefix that the node really uses.
@@ -30,7 +30,7 @@ const nodesToTest = ({ cluster }: CheckContext): readonly string[] =>
 
 /** Returns the first declared chat in which a global token calls a single provider. Returns undefined if the run may not send chats (`spends`). */
 function findSingleProviderChat(ctx: CheckContext): Chat | undefined {
-  if (!allowed(ctx, 'spends')) return undefined;
+  if (!isEffectAllowed(ctx, 'spends')) return undefined;
   return ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     const identity = route.identities.map((id) => identityOf(ctx.cluster, id)).find((candidate) => candidate?.kind === 'global');
@@ -77,7 +77,7 @@ export function* findStrayReader(
 ): Judging<{ readonly faultyNode: string; readonly prefix: string } | undefined> {
   const chat = findSingleProviderChat(ctx);
   if (chat === undefined) return undefined;
-  const unprefixedKey = `${PROVIDER_SWITCH_KEY}${chat.model.id}`;
+  const unprefixedKey = `${PROVIDER_DISABLED_KEY_PREFIX}${chat.model.id}`;
   const scan = yield* readOptionally({ name: 'scan', pattern: `*${globLiteral(unprefixedKey)}` });
   const keys = scan?.keys ?? [];
   const strayKey = keys.find((key) => !declaredPrefixes.some((prefix) => key.startsWith(prefix)));

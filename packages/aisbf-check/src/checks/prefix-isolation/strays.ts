@@ -3,7 +3,7 @@ import type { RedisRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../core/judging.js';
-import { fail, pass, undeclared, unknown } from '../core/results.js';
+import { fail, pass, skippedForMissingSetting, unknown } from '../core/results.js';
 import { redisRequest } from '../probes/redis.js';
 import { queryRedis } from '../scenarios/redis.js';
 import { prefixesOf } from './declared.js';
@@ -50,7 +50,7 @@ function matchingDefaultPrefix(ctx: CheckContext, strayPrefix: string): string |
  * Finds stray keys, which nodes wrote under an undeclared prefix, and groups them by their first 2 segments. Redis is scanned at the start
  * and again after all chats, because a misconfigured node in an idle cluster has not written anything yet.
  */
-export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolationKind>> {
+export function* judgeStrayKeys(ctx: CheckContext): Judging<TestResult<PrefixIsolationKind>> {
   const firstScan = countKeysRequest(ctx, 'before');
   yield* observe(firstScan);
   const responses = yield* afterAll();
@@ -82,7 +82,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
     const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;
-    return undeclared('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
+    return skippedForMissingSetting('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
   }
   return pass(`every key of a node lies under a declared prefix${otherKeysNote}`, evidence, sharers);
 }

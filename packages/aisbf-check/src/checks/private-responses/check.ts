@@ -1,8 +1,8 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
-import { balancerRoots } from '../scenarios/balancer-roots.js';
+import { balancerRootRequests } from '../scenarios/balancer-roots.js';
 import { judgePart } from './judge-part.js';
 import type { PrivateResponsesKind } from './kind.js';
 import { protectedPaths } from './protected-paths.js';
@@ -23,7 +23,7 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   notApplicable({ cluster }) {
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     // `entry` is the balancer's section of the cluster file.
-    if (cluster.entry === undefined) return noneDeclared('entry');
+    if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
   needs: () => [[]], // The check only reads, so it needs no permission.
@@ -38,7 +38,7 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
     const balancerRequests = paths.flatMap((path) => sendingOrderOf(part, protectedPathRound(ctx, part, path))).length;
     // Each client that must be rejected may also be tried on every node directly.
     const directRequests = paths.flatMap(({ others }) => others).length * probedNodes(ctx.cluster).length;
-    return { requests: balancerRoots(ctx).length + balancerRequests + directRequests, completions: 0 };
+    return { requests: balancerRootRequests(ctx).length + balancerRequests + directRequests, completions: 0 };
   },
   judge: ({ part }, ctx) => judgePart(ctx, part === 'kept' ? 'kept' : 'concurrent'),
 });

@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { type Exchange, hasResponse, type Responded } from '../../contracts/exchange.js';
+import { type Exchange, type ExchangeWithResponse, hasResponse } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 
 // Decides whether a response holds protected content, which only one identity (its owner) may read.
 
 /** Returns the 2xx responses. The status alone does not show that a client got protected content: see {@link holdsContent}. */
-export const successesIn = (exchanges: readonly Exchange[]): readonly Responded[] =>
+export const successesIn = (exchanges: readonly Exchange[]): readonly ExchangeWithResponse[] =>
   exchanges.filter(hasResponse).filter(({ http: { status } }) => status >= 200 && status < 300);
 
 const jsonObjectSchema = z.record(z.string(), z.unknown());
 /** Returns the top-level field names of a JSON object body. Any other body has none. */
-function fieldsOf({ http }: Responded): readonly string[] {
+function fieldsOf({ http }: ExchangeWithResponse): readonly string[] {
   const parsed = jsonObjectSchema.safeParse(responseView(http).json);
   return parsed.success ? Object.keys(parsed.data) : [];
 }
@@ -19,7 +19,7 @@ function fieldsOf({ http }: Responded): readonly string[] {
  * True if a response contains the protected content: it has the same body as one of the owner's responses, or shares a JSON field with one.
  * If the owner got no content, any success that comes from a node counts.
  */
-export function holdsContent(response: Responded, ownerResponses: readonly Responded[]): boolean {
+export function holdsContent(response: ExchangeWithResponse, ownerResponses: readonly ExchangeWithResponse[]): boolean {
   if (response.reading.isFromGateway) return false;
   const fieldNames = new Set(fieldsOf(response));
   return (

@@ -1,16 +1,16 @@
 import { clientRateLimitIn } from '../../contracts/client-limits.js';
-import { areInterceptedByGateway, type Exchange, httpExchanges, type Responded } from '../../contracts/exchange.js';
+import { areInterceptedByGateway, type Exchange, type ExchangeWithResponse, httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { Bearer } from '../../model/probe-request.js';
-import { shortened } from '../../model/shortened.js';
+import { shortenInMiddle } from '../../model/shortened.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observeAll } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { fail, notApplicable, pass, undeclared, unknown } from '../core/results.js';
+import { fail, notApplicable, pass, skippedForMissingSetting, unknown } from '../core/results.js';
 import { getRequest, toNode } from '../probes/http.js';
-import { balancerRoots } from '../scenarios/balancer-roots.js';
+import { balancerRootRequests } from '../scenarios/balancer-roots.js';
 import { holdsContent, successesIn } from './content.js';
 import type { PrivateResponsesKind } from './kind.js';
 import { type ProtectedPath, protectedPaths } from './protected-paths.js';
@@ -65,7 +65,7 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
   // If the owner got the content, any success of another client is suspicious. Otherwise only one that holds content is.
   const suspicious = ownerContent.length > 0 ? otherSuccesses : withContent;
   // These are the successes of clients that every node rejects directly.
-  const unauthorized: Responded[] = [];
+  const unauthorized: ExchangeWithResponse[] = [];
   for (const bearer of protectedPath.others) {
     const received = suspicious.filter(({ request }) => clientNameOf(request.bearer) === clientNameOf(bearer));
     if (received.length > 0 && (yield* isRefusedByNodes(ctx, protectedPath, bearer))) unauthorized.push(...received);
@@ -89,7 +89,7 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
   // If the owner gets such a page too, the page does not stand in for a rejection.
   const ownerGotOnlyContent = ownerSuccesses.length === ownerContent.length;
   if (page !== undefined && ownerGotOnlyContent) {
-    const pageText = `HTTP ${page.http.status} "${shortened(page.reading.words, MAX_QUOTED_CHARS)}"`;
+    const pageText = `HTTP ${page.http.status} "${shortenInMiddle(page.reading.words, MAX_QUOTED_CHARS)}"`;
     return fail(
       'error-replaced',
       `every node rejects GET ${path} of ${clientNameOf(page.request.bearer)}; the balancer returns ${pageText}`,
@@ -118,7 +118,7 @@ const STATUS_PRIORITY: readonly Result['status'][] = ['fail', 'pass', 'unknown',
 /** Tests whether the balancer gives a client responses that belong to another client, from a cache or under concurrency. */
 export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
   // The check `balancer-parity` evaluates the order of its `GET /` requests. Waiting for them ensures that nothing is sent in between.
-  yield* observeAll(balancerRoots(ctx));
+  yield* observeAll(balancerRootRequests(ctx));
   // This check goes last, because its rejected requests may make brute-force protection ban this client.
   yield* afterAll();
   const rounds = protectedPaths(ctx).map((protectedPath) => protectedPathRound(ctx, part, protectedPath));
@@ -126,5 +126,5 @@ export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
   const results: Result[] = [];
   for (const round of rounds) results.push(yield* judgeRound(ctx, round));
   const [decisiveResult] = results.toSorted((a, b) => STATUS_PRIORITY.indexOf(a.status) - STATUS_PRIORITY.indexOf(b.status));
-  return decisiveResult ?? undeclared('global', 'needs a global token or a dedicated test user');
+  return decisiveResult ?? skippedForMissingSetting('global', 'needs a global token or a dedicated test user');
 }

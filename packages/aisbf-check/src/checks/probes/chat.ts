@@ -4,7 +4,7 @@ import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contra
 import { MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { factorsOf } from './http.js';
@@ -67,7 +67,7 @@ function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions):
 export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];
 
 /** Classifies a model by how it reaches providers. The runner uses this to avoid harm: failed chats can put a provider into cooldown. */
-export function harmKind(model: ModelRef): ChatHarm['kind'] {
+export function providerRoutingKind(model: ModelRef): ChatHarm['kind'] {
   if (model.kind === 'provider' || model.kind === 'user-provider') return 'direct';
   return model.kind === 'rotation' || model.kind === 'user-rotation' ? 'rotation' : 'autoselect';
 }
@@ -79,7 +79,7 @@ export function directProvidersOf(model: ModelRef, identity: Identity): readonly
 }
 
 /** Indexes the declared routes by model name. There are routes x nodes chats, so a search of all routes for each chat would be too slow. */
-export const routesByModel = oncePer(
+export const routesByModel = memoizePerObject(
   ({ cluster, contract }: CheckContext): Readonly<Partial<Record<string, readonly Route[]>>> =>
     groupBy(cluster.routes, (route) => {
       const model = contract.parseModel(route.model);
@@ -124,7 +124,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
     ...httpFields,
     chat: {
-      kind: harmKind(model),
+      kind: providerRoutingKind(model),
       providers: options.providers,
       ...(options.providers === undefined && options.sentinel !== undefined ? { sentinel: options.sentinel } : {}),
       ...omitUndefined({ lateAfterMs }),

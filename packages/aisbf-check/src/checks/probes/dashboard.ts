@@ -120,7 +120,7 @@ function dashboardAction(
 }
 
 /** Builds the request that saves a rotation (a named group of models) of the account's user. */
-export function saveRotation(
+export function saveRotationRequest(
   { contract }: CheckContext,
   node: string,
   account: DashboardAccount,
@@ -132,7 +132,7 @@ export function saveRotation(
 }
 
 /** Builds the request that deletes a rotation of the account's user. */
-export const removeRotation = ({ contract }: CheckContext, node: string, account: DashboardAccount, id: string): HttpRequest =>
+export const removeRotationRequest = ({ contract }: CheckContext, node: string, account: DashboardAccount, id: string): HttpRequest =>
   dashboardAction(account, node, { method: 'DELETE', path: `${contract.dashboard.rotation.path}/${encodeURIComponent(id)}` });
 
 /** Builds the request that makes a node drop its cached configuration of the account's user. */

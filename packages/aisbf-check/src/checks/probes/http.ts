@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Bearer, Destination, Factors, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 
@@ -34,7 +34,7 @@ export interface GetOptions {
 }
 
 /** Caches GET requests. Checks build the same request many times, each key needs a digest, and a large cluster has thousands of them. */
-const getRequestCache = oncePer((_: Cluster) => new Map<string, HttpRequest>());
+const getRequestCache = memoizePerObject((_: Cluster) => new Map<string, HttpRequest>());
 
 function cacheNameOf(subject: Destination | Bearer): string {
   if ('id' in subject) return `${subject.kind} ${subject.id}`;
@@ -82,7 +82,12 @@ export function tokenProbe(ctx: CheckContext, to: Destination, bearer: Bearer): 
  * Builds a chat with an empty body. A node answers an authorized caller with a validation error before it calls any provider. That shows who
  * may chat without spending a completion, so it counts as a read.
  */
-export function emptyChat(to: Destination, bearer: Bearer, path: string, options: Pick<GetOptions, 'fresh' | 'nth'> = {}): HttpRequest {
+export function emptyChatRequest(
+  to: Destination,
+  bearer: Bearer,
+  path: string,
+  options: Pick<GetOptions, 'fresh' | 'nth'> = {},
+): HttpRequest {
   const { nth, ...connectionOptions } = options;
   const parts = { to, bearer, method: 'POST' as const, path, body: {}, ...connectionOptions };
   return { kind: 'http', key: requestKey({ ...parts, ...options }), effect: 'read', factors: factorsOf(to, bearer), ...parts };

@@ -1,12 +1,12 @@
 import { isPlainObject, memoize } from 'es-toolkit';
-import { chatTimeouts, plainTimeouts, specTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
-import { oncePer } from '../../model/once.js';
+import { chatTimeouts, nonChatTimeouts, specTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { modelName, routesByModel } from './chat.js';
 
 /** Returns a cached lookup from the model name in a chat's body to the time-outs of the routes that use this model. */
-const timeoutsByModel = oncePer((ctx: CheckContext) => {
+const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
   const { cluster, contract } = ctx;
   // A model that no route names is being tested as a member of a rotation (a group of models), and any route may depend on it.
   const timeoutsOfAllRoutes = chatTimeouts(cluster.limits, cluster.routes);
@@ -22,7 +22,7 @@ export function timeoutsOf(ctx: CheckContext, { chat, body, step: specStep }: Ht
   // A spec is a test that the user wrote. Its steps may set their own time-out, and belong to no declared route.
   if (specStep?.timeoutMs !== undefined) return specTimeouts(specStep.timeoutMs);
   if (specStep !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
-  if (chat === undefined) return plainTimeouts(ctx.cluster.limits);
+  if (chat === undefined) return nonChatTimeouts(ctx.cluster.limits);
   const requestedModel = isPlainObject(body) ? String(body['model']) : '';
   return timeoutsByModel(ctx)(requestedModel);
 }

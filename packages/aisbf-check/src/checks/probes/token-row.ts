@@ -37,7 +37,7 @@ export interface TokenRow {
  * @param check the id of the check that owns the row
  * @param suffix distinguishes several rows of one run
  */
-export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: string, suffix = ''): TokenRow {
+export function canaryTokenStatements(ctx: CheckContext, { username = '' }: Identity, check: string, suffix = ''): TokenRow {
   const ephemeral = `${check} ${username}`;
   const description = `${DESCRIPTION_PREFIX} ${ctx.seed}${suffix}`;
   const writeOptions = { account: 'write', effect: 'mutates' } as const;

@@ -1,5 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { unknown } from '../core/results.js';
 import { judgeKeyRetention, MAX_ENTRIES } from './key-retention.js';
 import type { RedisHealthKind } from './kind.js';
@@ -23,7 +23,7 @@ export const redisHealth: Check<RedisHealthKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
-  notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
+  notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
   needs: () => [['mutates']], // Writing test keys needs the permission to change data.
   // These are the test cases.
   cells: () => Object.keys(JUDGES).map((part) => ({ check: CHECK, part })),

@@ -5,7 +5,7 @@ import type { Observation, StoreWatch } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Responses } from '../core/judging.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { chatTimes, compareWithControls, lateReplies } from './late.js';
+import { compareWithControls, lateReplies, medianChatDurations } from './late.js';
 
 const ctx = context();
 const page = (nth: number) => getRequest(ctx, { to: toNode('n1'), bearer: asNobody, path: '/', nth });
@@ -66,6 +66,6 @@ test('attributes a slow reply to the link from this machine if a chat completed 
 
 test('compares chats that overlapped a slow reply with all other chats', () => {
   const seen = responses([chat(1), 1100, 750], [chat(2), 2500, 40]);
-  expect(chatTimes([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
-  expect(chatTimes([], seen)).toBeUndefined();
+  expect(medianChatDurations([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
+  expect(medianChatDurations([], seen)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { groupBy } from 'es-toolkit';
 import type { Observation, StoreWatch } from '../../model/observation.js';
-import { lengthOf, type Span } from '../../patterns/moments.js';
+import { spanLengthMs, type TimeSpan } from '../../patterns/moments.js';
 import { PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../patterns/split.js';
@@ -16,19 +16,20 @@ const SLACK_MS = 10;
 const WARM_UP_POLLS = 3;
 
 /** The time span of a slow reply from Redis. */
-export type Late = Span;
+export type SlowReply = TimeSpan;
 
 /** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
-export const lateReplies = ({ late }: StoreWatch, watchStartMs: number): readonly Late[] =>
+export const lateReplies = ({ late }: StoreWatch, watchStartMs: number): readonly SlowReply[] =>
   late
     .filter(({ tookMs, blockedMs }) => isSlow(tookMs - blockedMs, 'redisReply'))
     .map(({ sentMs, tookMs }) => ({ fromMs: watchStartMs + sentMs, toMs: watchStartMs + sentMs + tookMs }));
 
-const spanOf = ({ atMs, durationMs }: Observation): Span => ({ fromMs: atMs, toMs: atMs + durationMs });
+const spanOf = ({ atMs, durationMs }: Observation): TimeSpan => ({ fromMs: atMs, toMs: atMs + durationMs });
 
 /** Whether `inner` lies within `outer`. It may start slightly earlier, but must clearly end first. */
-const isWithin = (inner: Span, outer: Span): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
-const overlaps = (a: Span, b: Span): boolean => a.fromMs < b.toMs && a.toMs > b.fromMs;
+const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
+  inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
+const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs && a.toMs > b.fromMs;
 
 /** Whether a request can serve as a control: a SQL statement, or an HTTP read that needs no Redis. */
 function isControl({ question: request, outcome }: Observation): boolean {
@@ -48,9 +49,9 @@ const isSuccessfulChat = ({ question: request, outcome }: Observation): boolean 
 /** The slow replies of Redis, compared with the other requests that were in flight. */
 export interface LateReplyComparison {
   /** The replies during which a control was sent and completed, in less than half the time. */
-  readonly proven: readonly Late[];
+  readonly proven: readonly SlowReply[];
   /** The replies during which a whole chat completed. The nodes did not wait for Redis, so the link from this machine was slow. */
-  readonly refuted: readonly Late[];
+  readonly refuted: readonly SlowReply[];
   /** The median duration of the controls during the slow replies. */
   readonly othersMs: number;
 }
@@ -58,30 +59,30 @@ export interface LateReplyComparison {
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
 /** Sorts the slow replies into those that Redis provably caused and those that it provably did not. */
-export function compareWithControls(slowReplies: readonly Late[], responses: Responses): LateReplyComparison {
+export function compareWithControls(slowReplies: readonly SlowReply[], responses: Responses): LateReplyComparison {
   const all = [...responses.all()];
   const controls = all.filter(isControl).map(spanOf);
   const chats = all.filter(isSuccessfulChat).map(spanOf);
   const controlsPerReply = slowReplies.map((reply) =>
-    controls.filter((control) => isWithin(control, reply) && lengthOf(control) * 2 <= lengthOf(reply)),
+    controls.filter((control) => isWithin(control, reply) && spanLengthMs(control) * 2 <= spanLengthMs(reply)),
   );
   return {
     proven: pausesOf(slowReplies, controls, { lateMs: SLOW_THRESHOLDS_MS.redisReply }).late,
     refuted: slowReplies.filter((reply) => chats.some((chat) => isWithin(chat, reply))),
-    othersMs: Math.round(median(controlsPerReply.flat().map(lengthOf))),
+    othersMs: Math.round(median(controlsPerReply.flat().map(spanLengthMs))),
   };
 }
 
 /** Returns the median duration of the chats that overlapped a slow reply (`met`) and of the others. Undefined if either group is empty. */
-export function chatTimes(
-  slowReplies: readonly Late[],
+export function medianChatDurations(
+  slowReplies: readonly SlowReply[],
   responses: Responses,
 ): { readonly met: number; readonly others: number } | undefined {
   const chats = [...responses.all()].filter(isSuccessfulChat).map(spanOf);
   const overlapping = chats.filter((chat) => slowReplies.some((reply) => overlaps(chat, reply)));
   const others = chats.filter((chat) => !overlapping.includes(chat));
   if (overlapping.length === 0 || others.length === 0) return undefined;
-  return { met: Math.round(median(overlapping.map(lengthOf))), others: Math.round(median(others.map(lengthOf))) };
+  return { met: Math.round(median(overlapping.map(spanLengthMs))), others: Math.round(median(others.map(spanLengthMs))) };
 }
 
 /** It takes this many proven slow replies to rule out chance. */
@@ -93,10 +94,10 @@ const MIN_CONFIRMED = 2;
  * Whether the slow replies are proven to be caused by Redis.
  * @param confirming the slow replies of the confirmation period
  */
-export function isProvenLate(slowReplies: readonly Late[], confirming: readonly Late[], responses: Responses): boolean {
+export function isProvenLate(slowReplies: readonly SlowReply[], confirming: readonly SlowReply[], responses: Responses): boolean {
   const { proven, refuted } = compareWithControls(slowReplies, responses);
   // Long pauses may be too rare to occur twice in one confirmation period.
-  const longPauses = proven.filter((reply) => lengthOf(reply) >= PAUSE_MS);
+  const longPauses = proven.filter((reply) => spanLengthMs(reply) >= PAUSE_MS);
   const minConfirmed = longPauses.length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
   if (proven.length < MIN_PROVEN) return false;
   const confirmed = compareWithControls(confirming, responses).proven;
@@ -105,7 +106,7 @@ export function isProvenLate(slowReplies: readonly Late[], confirming: readonly 
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
-export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly Late[]): boolean {
+export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
   const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
   const pollsByKind = Object.values(groupBy(polls, ({ kind }) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
   const isAnyKindSlow = pollsByKind.some((group) => group.filter(({ wasSlow }) => wasSlow).length >= NEARLY_ALL * group.length);

@@ -1,12 +1,12 @@
 import type { StoreWatch } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
-import { lengthOf } from '../../patterns/moments.js';
+import { spanLengthMs } from '../../patterns/moments.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import type { RedisHealthKind } from './kind.js';
-import { chatTimes, compareWithControls, isAlwaysSlow, isProvenLate } from './late.js';
+import { compareWithControls, isAlwaysSlow, isProvenLate, medianChatDurations } from './late.js';
 import { watchRedis } from './watch.js';
 
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
@@ -34,10 +34,10 @@ export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealth
       forMs,
     });
   }
-  const longestMs = Math.round(Math.max(medianMs, ...slowReplies.map(lengthOf)));
+  const longestMs = Math.round(Math.max(medianMs, ...slowReplies.map(spanLengthMs)));
   const data = { late: slowReplies.length, replies, medianMs, longestMs, forMs };
   if (isProvenLate(slowReplies, slowDuringConfirmation ?? [], responses)) {
-    const chatsMs = chatTimes(slowReplies, responses);
+    const chatsMs = medianChatDurations(slowReplies, responses);
     const reason = `${slowReplies.length} of ${replies} replies from Redis were slow, taking up to ${longestMs} ms`;
     return fail('responds-late', reason, evidence, {
       ...data,

@@ -1,17 +1,17 @@
 import type { Observation, StoreWatch } from '../../model/observation.js';
 import type { HttpRequest, RedisRequest } from '../../model/probe-request.js';
-import { lengthOf } from '../../patterns/moments.js';
+import { spanLengthMs } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, end, type Judging, observe, observeAll, type Responses } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { redisRequest } from '../probes/redis.js';
-import { mayRepeat } from '../scenarios/repeated-reads.js';
-import { isProvenLate, type Late, lateReplies } from './late.js';
+import { mayRepeatReads } from '../scenarios/repeated-reads.js';
+import { isProvenLate, lateReplies, type SlowReply } from './late.js';
 
 // The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` returns a
 // report of what it has seen so far. If Redis seemed slow, a confirmation period follows, in which the nodes also get "control" requests.
@@ -45,9 +45,9 @@ export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisReques
 export interface WatchSummary {
   readonly watch: StoreWatch;
   /** All slow replies. */
-  readonly late: readonly Late[];
+  readonly late: readonly SlowReply[];
   /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
-  readonly again: readonly Late[] | undefined;
+  readonly again: readonly SlowReply[] | undefined;
   /** The responses to all probes of the run. */
   readonly responses: Responses;
   readonly evidence: readonly string[];
@@ -75,10 +75,10 @@ function reportIn({ outcome, question: request }: Observation): StoreWatch {
 }
 
 /** Whether one long pause or intermittent failures need confirmation. That is done only in a run that may repeat reads. */
-function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, late: readonly Late[]): boolean {
-  if (!mayRepeat(ctx) || polls.length === 0) return false;
+function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, late: readonly SlowReply[]): boolean {
+  if (!mayRepeatReads(ctx) || polls.length === 0) return false;
   const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
-  const hasLongPause = late.some((reply) => lengthOf(reply) >= PAUSE_MS);
+  const hasLongPause = late.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
   const failedKinds = polls.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
   // Failed writes are not intermittent if Redis refuses all of them.
   const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
@@ -86,9 +86,9 @@ function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: Sto
 }
 
 /** Runs a second confirmation period if needed. Long pauses that are seconds apart occur only once or twice in one period, which is too few. */
-function* confirmAgain(ctx: CheckContext, late: readonly Late[], confirming: readonly Late[]): Judging<Observation | undefined> {
-  const hasLongPause = confirming.some((reply) => lengthOf(reply) >= PAUSE_MS);
-  if (!mayRepeat(ctx) || !hasLongPause) return undefined;
+function* confirmAgain(ctx: CheckContext, late: readonly SlowReply[], confirming: readonly SlowReply[]): Judging<Observation | undefined> {
+  const hasLongPause = confirming.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  if (!mayRepeatReads(ctx) || !hasLongPause) return undefined;
   const responses = yield* afterAll();
   if (isProvenLate(late, confirming, responses)) return undefined;
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'a third time'), isOptional: true };
@@ -102,13 +102,13 @@ function* beginWatch(ctx: CheckContext): Judging<Observation> {
   const start = yield* observe(startRequest);
   const noResponse = withoutResponse(startRequest, start.outcome);
   if (noResponse !== undefined) end(noResponse);
-  if (allowed(ctx, 'mutates')) yield* observe(canaryRequest(ctx));
+  if (isEffectAllowed(ctx, 'mutates')) yield* observe(canaryRequest(ctx));
   return start;
 }
 
 /** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
 export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'watch' | 'evidence'> | undefined> {
-  if (!mayRepeat(ctx) || !allowed(ctx, 'mutates')) return undefined;
+  if (!mayRepeatReads(ctx) || !isEffectAllowed(ctx, 'mutates')) return undefined;
   yield* beginWatch(ctx);
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
   const observation = yield* observe(request);
@@ -129,7 +129,7 @@ export function* watchUntilRunEnds(
 }
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
-export const watchRedis = shared(
+export const watchRedis = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<WatchSummary> {
     const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);

@@ -4,7 +4,7 @@ import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
+import { isEffectAllowed } from '../core/nodes.js';
 import { fail, mutatesNotAllowed, notApplicable, pass } from '../core/results.js';
 import { cacheEntriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
@@ -78,7 +78,7 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   }
   if (denied.includes('SET'))
     return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', evidence, { denied });
-  if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('whether Redis takes writes is proven by a canary key');
+  if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('whether Redis takes writes is proven by a canary key');
   if (writes.tried === 0) return notApplicable('not-permitted', 'the run ended before a canary key was written', evidence, { denied });
   return pass(`Redis accepted ${writes.tried} writes`, evidence, { tried: writes.tried, refused: 0, forMs });
 }

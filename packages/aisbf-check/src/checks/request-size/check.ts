@@ -4,10 +4,10 @@ import type { Observation } from '../../model/observation.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { end, type Judging, observe, observeAll } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { fail, pass, undeclared, unknown } from '../core/results.js';
+import { fail, pass, skippedForMissingSetting, unknown } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import type { RequestSizeKind } from './kind.js';
 import { describeSizeResponse, inconclusiveSizeResult, TIMEOUT, unrelatedFailureOf, wasBodyRead } from './responses.js';
@@ -83,7 +83,7 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
   severity: 'error',
   version: 2,
   notApplicable({ cluster }) {
-    if (cluster.entry === undefined) return noneDeclared('entry');
+    if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
   needs: () => [[]], // The check only reads, so it needs no permission.
@@ -92,10 +92,10 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
   worstCase: ({ node }) => ({ requests: 2 * MAX_SENDERS + SEARCH_REQUESTS + (node === undefined ? MAX_NODES : 0), completions: 0 }),
   *judge({ node }, ctx) {
     const declared = ctx.cluster.entry?.maxBodyBytes;
-    if (declared === undefined) return undeclared('maxBodyBytes', 'set entry.maxBodyBytes to test large requests');
+    if (declared === undefined) return skippedForMissingSetting('maxBodyBytes', 'set entry.maxBodyBytes to test large requests');
     const senders = sendersOf(ctx);
     const [firstSender] = senders;
-    if (firstSender === undefined) return undeclared('global', 'nodes read a request body only with a valid token');
+    if (firstSender === undefined) return skippedForMissingSetting('global', 'nodes read a request body only with a valid token');
     const to = node === undefined ? BALANCER : toNode(node);
     const bytes = node === undefined ? declared : bytesForNode(ctx, declared);
     const large = yield* observe(sizedChat(ctx, to, firstSender, bytes));

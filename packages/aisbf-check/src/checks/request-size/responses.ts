@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
-import { readResponse } from '../../contracts/reading.js';
+import { interpretResponse } from '../../contracts/reading.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
-import { shortened } from '../../model/shortened.js';
+import { shortenInMiddle } from '../../model/shortened.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { unknown } from '../core/results.js';
 
@@ -63,7 +63,7 @@ export function wasBodyRead(observation: Observation): boolean {
 /** Describes a response in a few words, for the message of a test result. */
 export function describeSizeResponse(observation: Observation): string {
   const { question: request, outcome } = observation;
-  const { status, words: bodyText } = readResponse(request, outcome);
-  if (status !== undefined) return `HTTP ${status} ${shortened(bodyText, MAX_QUOTED_CHARS)}`.trim();
+  const { status, words: bodyText } = interpretResponse(request, outcome);
+  if (status !== undefined) return `HTTP ${status} ${shortenInMiddle(bodyText, MAX_QUOTED_CHARS)}`.trim();
   return outcome.kind === 'unanswered' ? `no response (${outcome.class})` : 'not sent';
 }

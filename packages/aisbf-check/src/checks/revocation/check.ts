@@ -1,13 +1,13 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
-import { noneDeclared } from '../core/declare.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { missingSettingReason } from '../core/declare.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
 import { maxPollsWithin } from '../core/retries.js';
-import { missingForCanary } from '../scenarios/canary-row.js';
+import { settingMissingForCanary } from '../scenarios/canary-row.js';
 import { type ChangeKind, type ChangeRules, judgeChanges } from '../scenarios/changes.js';
 import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
-import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-lifecycle.js';
+import { type ChangeName, changeNames, changeTokenAndPollNodes } from '../scenarios/token-lifecycle.js';
 
 const CHECK = 'revocation';
 
@@ -37,8 +37,8 @@ export const revocation: Check<ChangeKind> = defineCheck({
   version: 2,
   notApplicable(ctx) {
     if (isAuthenticationOff(ctx.cluster)) return AUTHENTICATION_OFF;
-    const missing = missingForCanary(ctx);
-    if (missing !== undefined) return noneDeclared(missing);
+    const missing = settingMissingForCanary(ctx);
+    if (missing !== undefined) return missingSettingReason(missing);
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
   needs: () => [['mutates']], // Changing the token needs the permission to write.
@@ -50,8 +50,8 @@ export const revocation: Check<ChangeKind> = defineCheck({
     completions: 0,
   }),
   *judge({ node = '' }, ctx) {
-    if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('this check adds and removes a token in the database');
-    const changesProbe = yield* watchedToken(ctx, changeNames);
+    if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('this check adds and removes a token in the database');
+    const changesProbe = yield* changeTokenAndPollNodes(ctx, changeNames);
     if (changesProbe === undefined) return needMissing('a user', 'the dedicated test user is not in the declared database');
     return yield* judgeChanges(changesProbe, node, tokenChangeRules);
   },

@@ -1,10 +1,10 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { missingSettingReason } from '../core/declare.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { chatCases, chatCost, withSharedReads } from '../scenarios/chat-cases.js';
+import { chatCases, chatCost, splitOffSharedReadCost } from '../scenarios/chat-cases.js';
 import type { ChatKind } from '../scenarios/chat-result.js';
-import { routeChat } from '../scenarios/route-chat.js';
+import { judgeRouteChat } from '../scenarios/route-chat.js';
 
 const CHECK = 'route-matrix';
 
@@ -17,7 +17,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   version: 3,
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-    return ctx.cluster.routes.length === 0 ? noneDeclared('routes') : undefined;
+    return ctx.cluster.routes.length === 0 ? missingSettingReason('routes') : undefined;
   },
   needs: () => [['spends']], // Chats need the permission to spend tokens.
   // There is one test case for each combination of route, identity and destination.
@@ -26,10 +26,10 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   isChatOfEach: true,
   worstCase: (testCase, ctx) => chatCost(ctx, testCase),
   // This splits the maximum cost, so that the listings which all test cases read are counted once.
-  worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
+  worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
-    if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
-    const { verdict: result } = yield* routeChat(ctx, testCase);
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
+    const { verdict: result } = yield* judgeRouteChat(ctx, testCase);
     return result;
   },
 });

@@ -1,4 +1,4 @@
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
@@ -38,7 +38,7 @@ export const balancerRootRequest = (ctx: CheckContext, nth: number | string): Ht
   getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path: ctx.contract.endpoints.root.path, fresh: true, nth });
 
 /** Builds all `GET /` requests through the balancer. The first ones are marked `inTurn`, so the runner sends them one at a time. */
-export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
+export const balancerRootRequests = memoizePerObject((ctx: CheckContext): readonly HttpRequest[] => {
   const nodes = probedNodes(ctx.cluster).length;
   const sequentialCount = sequenceLength(nodes);
   const count = Math.max(sequentialCount, requestsToReachAllNodes(nodes));
@@ -49,11 +49,11 @@ export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[]
 });
 
 /** Builds a `GET /` to a node directly. */
-export const nodeRoot = (ctx: CheckContext, node: string): HttpRequest =>
+export const nodeRootRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.root.path });
 
 /** Builds the direct requests to compare with the balancer's: one `GET /`, then those on new connections that `node-health` also sends. */
-export const directRoots = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
-  nodeRoot(ctx, node),
+export const directRootRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
+  nodeRootRequest(ctx, node),
   ...connectionRequests(ctx, node),
 ];

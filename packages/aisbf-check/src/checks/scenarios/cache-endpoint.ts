@@ -4,7 +4,7 @@ import type { ModelRef } from '../../contracts/contract.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
-import { needMissing, undeclared } from '../core/results.js';
+import { needMissing, skippedForMissingSetting } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { type ChatOptions, cacheKeyOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -33,7 +33,8 @@ const endpointRow = z.looseObject({ endpoint: z.string() });
 
 /** Reads the endpoint of a user's provider from the database. Ends the test case if that is not possible. */
 function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
-  if (ctx.cluster.mysql === undefined) end(undeclared('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
+  if (ctx.cluster.mysql === undefined)
+    end(skippedForMissingSetting('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
   const request = userEndpointRequest(chat);
   const { outcome } = yield* observe(request);
   const noResponse = withoutResponse(request, outcome);

@@ -8,8 +8,8 @@ import { needMissing, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
-import { isWrongTarget, meaningOf } from './chat-targets.js';
-import { endpointOf, type Reading } from './endpoint.js';
+import { isWrongTarget, sendAndClassifyChat } from './chat-targets.js';
+import { fetchEndpoint, type Reading } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { NO_CHAT_ENDPOINT, prepareChat } from './send-chat.js';
 
@@ -40,7 +40,7 @@ export interface Entry {
  * Sends a chat and then looks for its response cache entry under the given Redis keys. It tries the chat endpoints in order until one
  * knows the route. Ends the test case if the chat cannot or must not be sent.
  */
-export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
+export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
   const { buildRequest, ways: chatTargets } = yield* prepareChat(ctx, { to, chat });
   const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
   const destination = to.kind === 'neighbour' ? to.name : destinationName(to);
@@ -58,7 +58,7 @@ export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entr
     const { outcome } = yield* observe(bracket);
     const sent = { chat: request, bracket, outcome };
     if (outcome.kind !== 'answered') return sent;
-    const interpretation = yield* meaningOf(request);
+    const interpretation = yield* sendAndClassifyChat(request);
     if (interpretation === undefined || !isWrongTarget(interpretation)) return sent;
     firstRejected ??= sent;
   }
@@ -89,7 +89,7 @@ export function anyPrefixScanRequest(key: string): RedisRequest {
 
 /** Returns a provider's endpoint as this destination lists it. It is part of the cache key. Ends the test case if the provider is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {
-  const { value, evidence } = yield* endpointOf(ctx, to, 'providers');
+  const { value, evidence } = yield* fetchEndpoint(ctx, to, 'providers');
   const endpoint = ctx.contract.providersOf(value).get(provider)?.endpoint;
   if (endpoint === undefined) end(needMissing('a provider', `${destinationName(to)} does not list the provider ${provider}`));
   return { value: endpoint, evidence };

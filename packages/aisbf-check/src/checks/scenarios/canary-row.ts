@@ -4,19 +4,19 @@ import type { BracketRequest } from '../../model/probe-request.js';
 import type { ProbeKind, TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
-import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { fail } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { tokenProbe, toNode } from '../probes/http.js';
-import { tokenRow } from '../probes/token-row.js';
+import { canaryTokenStatements } from '../probes/token-row.js';
 
 // A canary row is a temporary API token that this tool inserts into the declared database. A node that accepts the token uses that database.
 // A "bracket" is one probe with ordered steps: `setup`, the reads in `before`, the requests under test (`stimuli`), and `teardown`.
 
 /** Builds one probe for all nodes: it inserts a token row into the declared database, tries the token on every node, and deletes the row. */
 function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
-  const row = tokenRow(ctx, identity, 'shared-database');
+  const row = canaryTokenStatements(ctx, identity, 'shared-database');
   return bracketRequest({
     title: `a token row of ${identity.username ?? ''}, asked for on every node`,
     effect: 'mutates',
@@ -28,19 +28,20 @@ function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
 }
 
 /** Returns the result of a `SELECT COUNT(*) AS n` query, or undefined if there is none. */
-export function countOf(outcome: Outcome | undefined): number | undefined {
+export function sqlCountOf(outcome: Outcome | undefined): number | undefined {
   if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   const count = outcome.answer.rows[0]?.['n'];
   return count === undefined || count === null ? undefined : Number(count);
 }
 
 /** Returns the setting that the cluster file lacks for a canary row, or undefined if nothing is missing. */
-export function missingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
+export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
   if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
 }
 
-export const mayInsert = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && missingForCanary(ctx) === undefined;
+export const mayInsertCanary = (ctx: CheckContext): boolean =>
+  isEffectAllowed(ctx, 'mutates') && settingMissingForCanary(ctx) === undefined;
 
 /** The probe that inserted a canary row, and its outcome. */
 export interface Canary {
@@ -53,7 +54,7 @@ export interface Canary {
 function isUserMissing({ outcome }: Observation): boolean {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return false;
   const { before, problems } = outcome.answer;
-  const insertedRows = countOf(before[0]);
+  const insertedRows = sqlCountOf(before[0]);
   return insertedRows === 0 && problems.length === 0;
 }
 
@@ -61,10 +62,10 @@ function isUserMissing({ outcome }: Observation): boolean {
  * Inserts a canary row for the dedicated test user and tries the token on every node. Returns undefined if writes are not allowed or not
  * configured, or if the database lacks that user. The cache key is constant, so this happens once in a run.
  */
-export const canaryRow = shared(
+export const insertAndTryCanaryRow = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<Canary | undefined> {
-    if (!mayInsert(ctx)) return undefined;
+    if (!mayInsertCanary(ctx)) return undefined;
     for (const identity of writableUsers(ctx)) {
       const bracket = canaryBracket(ctx, identity);
       const observation = yield* observe(bracket);
@@ -75,5 +76,5 @@ export const canaryRow = shared(
 );
 
 /** Returns the result for a canary row that something else deleted. No node is at fault for that. */
-export const rowVanished = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
+export const canaryVanishedResult = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
   fail('row-vanished', 'a canary row in user_api_tokens was gone before this run deleted it', [key]);

@@ -1,11 +1,11 @@
 import type { ConvergenceResponse, Outcome } from '../../model/observation.js';
 import type { Change, ConvergenceRequest, Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
-import { type Judging, observe, resultOf } from '../core/judging.js';
+import { type Judging, observe, valueOrEarlyResult } from '../core/judging.js';
 import { meetsResponseCondition } from '../core/response-condition.js';
 import { fail, notEvaluated, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { rowVanished } from './canary-row.js';
+import { canaryVanishedResult } from './canary-row.js';
 import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
 
 // Evaluates a convergence probe, which makes changes one after the other (such as revoking a token) and polls the nodes after each.
@@ -130,11 +130,11 @@ export function* judgeChanges(request: ConvergenceRequest, node: string, rules: 
   const { changes } = request;
   const { changes: outcomes } = outcome.answer;
   // The first change inserts a row. If a later statement matches no row, something else has deleted that row.
-  if (outcomes.slice(1).some((change) => matchedNoRow(change.made))) return rowVanished(request.key);
+  if (outcomes.slice(1).some((change) => matchedNoRow(change.made))) return canaryVanishedResult(request.key);
   const withinMs = changes[0]?.withinMs ?? 0;
   const nodeWatchers = changes.flatMap(({ watchers }) => watchers).filter((watcher) => watcher.node === node);
   const pollKeys = nodeWatchers.map(({ ask: pollRequest }) => pollRequest.key);
-  const missed = yield* resultOf(judgeFirstMissed(changes, outcomes, node, rules));
+  const missed = yield* valueOrEarlyResult(judgeFirstMissed(changes, outcomes, node, rules));
   const result: TestResult<ChangeKind> = missed ?? pass(`${node} shows every change within ${withinMs / 1000} s`, pollKeys);
   const data = { withinMs, changes: timingsOf(changes, outcomes, node), ...result.data };
   return { ...result, evidence: [...result.evidence, request.key], data };

@@ -2,8 +2,8 @@ import type { Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext, Cost, CostPart } from '../core/check.js';
-import { chats, reads } from '../core/cost-parts.js';
-import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
+import { costOfChats, costOfReads } from '../core/cost-parts.js';
+import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../core/nodes.js';
 
 // Lists the test cases of checks that chat over the declared routes, and estimates their cost in requests and in completions (chats).
 // A route leads to a single provider, or to a group of providers: a rotation, or an autoselect, which chooses among rotations.
@@ -28,12 +28,12 @@ export function chatCases(ctx: CheckContext, check: string, routes: readonly Rou
 const LISTINGS_BEFORE_CHAT = 4;
 
 /** Returns how many reads a node gets before a chat: a test of each global token, and the listings. */
-export const readsBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + LISTINGS_BEFORE_CHAT;
+export const readCountBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + LISTINGS_BEFORE_CHAT;
 
 /** Returns the maximum cost of a chat test case, including the control chats before it. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   // Without the permission `spends`, no chat is sent.
-  if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+  if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
@@ -52,21 +52,21 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   // A chat through the balancer (a test case without a node) is first sent to every node, and then to each endpoint of the balancer.
   const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodeCount + endpoints : chatsPerNode;
   const completions = attempts * chatsPerAttempt;
-  return { requests: completions + nodeCount * readsBeforeChat(ctx), completions };
+  return { requests: completions + nodeCount * readCountBeforeChat(ctx), completions };
 }
 
 /**
  * Splits the maximum cost of a chat on one node into an individual and a shared part. All test cases read the same listings of the other
  * nodes, so a plan counts those once. Otherwise the cost would grow with the square of the number of nodes.
  */
-export function withSharedReads({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
+export function splitOffSharedReadCost({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
   // A test case without a node goes through the balancer, and its cost is not split.
   if (node === undefined || requests === 0) return [{ requests, completions }];
   const nodeCount = probedNodes(ctx.cluster).length;
-  const readsPerNode = readsBeforeChat(ctx);
+  const readsPerNode = readCountBeforeChat(ctx);
   // `requests` includes the reads of all nodes. Only those of the test case's own node stay in the individual part.
   const individual = { requests: requests - (nodeCount - 1) * readsPerNode, completions };
-  return nodeCount === 1 ? [individual] : [individual, reads(nodeCount * readsPerNode, 'listings of all nodes')];
+  return nodeCount === 1 ? [individual] : [individual, costOfReads(nodeCount * readsPerNode, 'listings of all nodes')];
 }
 
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
@@ -76,20 +76,20 @@ const USUAL_PROVIDERS = 3;
  * Returns the estimated cost of one chat over a declared route. The second argument of `costOfChats` and `costOfReads` is a label. Costs with the same
  * label stand for the same requests, and are counted once, even across checks.
  */
-export const usualRouteChat = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
-  chats(1, `chat ${node} ${identity} ${route}`);
+export const usualRouteChatCost = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
+  costOfChats(1, `chat ${node} ${identity} ${route}`);
 
 /**
  * Returns the estimated cost of the listings and control chats before a rotation. The chat of a declared route to a single provider doubles
  * as that provider's control chat, so it gets the route's label. Only the remaining providers need extra chats.
  */
-export function usualControls({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
+export function usualControlChatsCost({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
   const singleProviderRoutes = cluster.routes
     .filter(({ model }) => contract.parseModel(model)?.kind === 'provider')
     .slice(0, USUAL_PROVIDERS);
   return [
-    ...['rotations', 'autoselects'].map((listing) => reads(1, `${listing} ${node}`)),
-    ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChat({ node, identity, route: id })),
-    chats(USUAL_PROVIDERS - singleProviderRoutes.length, `controls ${node}`),
+    ...['rotations', 'autoselects'].map((listing) => costOfReads(1, `${listing} ${node}`)),
+    ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChatCost({ node, identity, route: id })),
+    costOfChats(USUAL_PROVIDERS - singleProviderRoutes.length, `controls ${node}`),
   ];
 }

@@ -167,7 +167,7 @@ const ANY_COMPLETION: Expectation = { status: 200 };
  * Sends a chat and judges it against a route's `expect`, except for the latency and token limits. By default any completion passes.
  * @param extra data that every result has
  */
-export function* chatResult(
+export function* sendAndJudgeChat(
   ctx: CheckContext,
   request: HttpRequest,
   extra: Partial<ChatData> = {},
@@ -195,7 +195,7 @@ export interface Completion {
 }
 
 /** Sends a chat and returns its completion, or undefined if it did not complete. */
-export function* completionOf(request: HttpRequest): Judging<Completion | undefined> {
+export function* sendForCompletion(request: HttpRequest): Judging<Completion | undefined> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return undefined;
   const { meaning } = response.value.reading;

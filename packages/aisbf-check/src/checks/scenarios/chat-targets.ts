@@ -15,7 +15,7 @@ export const isWrongTarget = ({ code, refusal }: ChatMeaning): boolean =>
   UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
 /** Sends a chat and returns the meaning of its response, or undefined if there is no response. */
-export function* meaningOf(request: HttpRequest): Judging<ChatMeaning | undefined> {
+export function* sendAndClassifyChat(request: HttpRequest): Judging<ChatMeaning | undefined> {
   const response = yield* attempt(answered(request));
   return response.kind === 'value' ? response.value.reading.meaning : undefined;
 }
@@ -44,7 +44,7 @@ export function* tryChatTargets(
   for (const target of targets) {
     const request = buildRequest(to, target);
     if (request === undefined) continue;
-    const tried: ChatAttempt = { target: target, question: request, meaning: yield* meaningOf(request) };
+    const tried: ChatAttempt = { target: target, question: request, meaning: yield* sendAndClassifyChat(request) };
     if (tried.meaning === undefined || !isWrongTarget(tried.meaning)) return tried;
     firstRejected ??= tried;
   }

@@ -11,7 +11,7 @@ import { loginRequest } from '../probes/dashboard.js';
 const BLOCKED_STATUSES: readonly number[] = [401, 403, 404, 405];
 
 /** Returns a "not applicable" result if the dashboard is blocked on every node, which must be deliberate. Otherwise returns undefined. */
-export function* closedDashboards(ctx: CheckContext, account: DashboardAccount): Judging<ProbeResult | undefined> {
+export function* skipIfDashboardsBlocked(ctx: CheckContext, account: DashboardAccount): Judging<ProbeResult | undefined> {
   const requests = probedNodes(ctx.cluster).map(({ id }) => loginRequest(ctx, id, account));
   const logins = yield* together(requests.map((request) => attempt(answered(request))));
   const isBlockedEverywhere = logins.every((login) => login.kind === 'value' && BLOCKED_STATUSES.includes(login.value.http.status));

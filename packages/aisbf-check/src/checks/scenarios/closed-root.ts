@@ -7,10 +7,10 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { globalIdentities, userIdentities } from '../core/nodes.js';
-import { asIdentity, emptyChat, toNode } from '../probes/http.js';
-import { balancerRoots } from './balancer-roots.js';
+import { asIdentity, emptyChatRequest, toNode } from '../probes/http.js';
+import { balancerRootRequests } from './balancer-roots.js';
 import type { RootRequest } from './root-request.js';
-import { sendRoots } from './root-request.js';
+import { sendRootRequests } from './root-request.js';
 
 // Many balancers expose only the API paths. Their root page belongs to another service, redirects or is closed, which is not a fault.
 // The checks then send an empty chat instead of `GET /`. A node rejects it as invalid, so it reaches no provider.
@@ -23,20 +23,20 @@ const callerOf = ({ cluster }: CheckContext): Identity | undefined =>
   [...globalIdentities(cluster), ...userIdentities(cluster)].find(mayChat);
 
 /** Builds one empty chat for each root request through the balancer, in the same order. Returns none if no identity may chat. */
-export function balancerChats(ctx: CheckContext): readonly HttpRequest[] {
+export function emptyBalancerChats(ctx: CheckContext): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   if (caller === undefined) return [];
   const path = ctx.contract.chatPath(caller.username);
-  return balancerRoots(ctx).map(({ inTurn }, nth) => ({
-    ...emptyChat({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `application-${nth}` }),
+  return balancerRootRequests(ctx).map(({ inTurn }, nth) => ({
+    ...emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `application-${nth}` }),
     ...omitUndefined({ inTurn }),
   }));
 }
 
 /** Builds the same empty chat for a node directly. The list is empty if no identity may chat. */
-export function directChat(ctx: CheckContext, node: string): readonly HttpRequest[] {
+export function emptyDirectChats(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const caller = callerOf(ctx);
-  return caller === undefined ? [] : [emptyChat(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
+  return caller === undefined ? [] : [emptyChatRequest(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
 }
 
 const isServed = ({ http, verdict: failure }: RootRequest): boolean => http !== undefined && failure === undefined;
@@ -58,7 +58,7 @@ export function* isRootClosed(ctx: CheckContext, viaBalancer: readonly RootReque
   );
   const [outcome] = outcomes;
   if (outcomes.size > 1 || !mayBeDeliberate(outcome)) return false;
-  const chats = yield* sendRoots(ctx, balancerChats(ctx).slice(0, 1));
+  const chats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx).slice(0, 1));
   return chats.some(({ http }) => http !== undefined && validationErrorSchema.safeParse(responseView(http).json).success);
 }
 
@@ -66,6 +66,6 @@ export function* isRootClosed(ctx: CheckContext, viaBalancer: readonly RootReque
  * Whether a gateway in front of the nodes validates chats itself, and rejects the empty ones as malformed. The status must differ from that
  * of `GET /`, because otherwise the gateway simply rejects everything.
  */
-export const areValidatedInFront = (chats: readonly RootRequest[], root: RootRequest): boolean =>
+export const areValidatedByGateway = (chats: readonly RootRequest[], root: RootRequest): boolean =>
   areInterceptedByGateway(chats) &&
   chats.every(({ reading: { status } }) => (status === 400 || status === 422) && status !== root.reading.status);

@@ -4,7 +4,7 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll } from '../core/judging.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { sqlRequest } from '../probes/sql.js';
 
@@ -51,7 +51,7 @@ export interface MissingColumns {
  * Finds the required columns that the database lacks, once in a run. Returns undefined if the columns could not be listed. MySQL lists only
  * columns that the account may access, so unlisted ones are tried in a SELECT: its error shows whether they are missing or access is denied.
  */
-export const missingColumns = shared(
+export const missingColumns = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<MissingColumns | undefined> {
     const listing = yield* observe(columnsRequest(ctx));

@@ -1,11 +1,11 @@
 import { groupBy } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, together } from '../core/judging.js';
-import { completingRoutes, identityOf } from '../core/nodes.js';
+import { identityOf, routesExpectedToSucceed } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
 
@@ -19,8 +19,8 @@ const canCall = (ctx: CheckContext, { identity, model }: Caller): boolean =>
   ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
 
 /** Indexes the declared direct callers by provider. It is cached, because every chat of a rotation needs it. */
-const declaredCallers = oncePer((ctx: CheckContext): Readonly<Partial<Record<string, readonly Caller[]>>> => {
-  const direct = completingRoutes(ctx.cluster).flatMap((route) => {
+const declaredCallers = memoizePerObject((ctx: CheckContext): Readonly<Partial<Record<string, readonly Caller[]>>> => {
+  const direct = routesExpectedToSucceed(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider') return [];
     return route.identities.flatMap((id) => {
@@ -64,7 +64,7 @@ function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging
  * Builds the control chats of a rotation, one for each provider among its members. A declared direct route is reused if there is one.
  * Otherwise the first suitable identity requests `provider/model`. A provider that no identity can call directly gets no control chat.
  */
-export function* controlsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
+export function* controlChatsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
   // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
   const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));
   const firstMemberPerProvider = [...memberByProvider.values()].toReversed();

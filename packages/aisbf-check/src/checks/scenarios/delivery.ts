@@ -7,7 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll, together } from '../core/judging.js';
 import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
-import { asIdentity, asNobody, emptyChat, getRequest, longResponseRequest } from '../probes/http.js';
+import { asIdentity, asNobody, emptyChatRequest, getRequest, longResponseRequest } from '../probes/http.js';
 
 /** The result codes of the delivery test, which checks that compressed and long responses arrive intact from a node or the balancer. */
 export interface DeliveryKind {
@@ -65,7 +65,7 @@ function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[]
     {
       code: 'truncated',
       request: long(acceptsLargeBody ? LARGE_PADDING_BYTES : PADDING_BYTES),
-      control: (to) => emptyChat(to, bearer, path),
+      control: (to) => emptyChatRequest(to, bearer, path),
     },
   ];
 }

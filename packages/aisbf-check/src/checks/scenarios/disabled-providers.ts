@@ -6,9 +6,9 @@ import { type Judging, observeAll, type Responses } from '../core/judging.js';
 import { identityOf } from '../core/nodes.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
-import { meaningOf } from './chat-targets.js';
-import { controlsFor } from './controls.js';
-import type { Members } from './members.js';
+import { sendAndClassifyChat } from './chat-targets.js';
+import { controlChatsFor } from './controls.js';
+import type { RouteProviders } from './members.js';
 
 // Finds out why AISBF has disabled a provider. Each `yield*` sends probes (requests to the cluster) and waits for their responses.
 
@@ -77,7 +77,7 @@ export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-coo
 export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
   const { provider } = chat.factors;
   // `sendAndClassifyChat` waits for the response to the chat and classifies it, for example as `in-cooldown`.
-  const meaning = yield* meaningOf(chat);
+  const meaning = yield* sendAndClassifyChat(chat);
   if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;
   const observations = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));
   const observationsByKey = new Map(observations.map((observation) => [observation.question.key, observation]));
@@ -89,15 +89,19 @@ export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<D
  * route can reach. A node skips members that are disabled manually or do not exist, so those are left out. A provider in cooldown still
  * counts, because its cooldown may end at any moment.
  */
-export function* reachableProviders(ctx: CheckContext, to: Destination, { members, providers }: Members): Judging<readonly string[]> {
-  const controls = yield* controlsFor(ctx, to, members);
+export function* reachableProviders(
+  ctx: CheckContext,
+  to: Destination,
+  { members, providers }: RouteProviders,
+): Judging<readonly string[]> {
+  const controls = yield* controlChatsFor(ctx, to, members);
   yield* observeAll(controls);
   if (to.kind !== 'node') return providers;
   const skipped = new Set<string | undefined>();
   for (const control of controls) {
     // A user may get "not found" for a provider that only administrators can call directly.
     const seesAllProviders = identityOf(ctx.cluster, control.factors.identity ?? '')?.kind === 'global';
-    const isMissing = seesAllProviders && (yield* meaningOf(control))?.code === 'provider-unknown';
+    const isMissing = seesAllProviders && (yield* sendAndClassifyChat(control))?.code === 'provider-unknown';
     if (isMissing || (yield* lookUpDisabled(ctx, control))?.by === 'hand') skipped.add(control.factors.provider);
   }
   return providers.filter((provider) => !skipped.has(provider));

@@ -5,8 +5,8 @@ import type { CheckContext } from '../core/check.js';
 import { type Attempt, attempt, end, type Judging, together } from '../core/judging.js';
 import { globalIdentities, probedNodes } from '../core/nodes.js';
 import { jsonOf } from '../core/responses.js';
-import { needMissing, undeclared, worst } from '../core/results.js';
-import { byName, shared } from '../core/shared.js';
+import { needMissing, skippedForMissingSetting, worst } from '../core/results.js';
+import { nameAsKey, sharedAcrossCases } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest, tokenProbe, toNode } from '../probes/http.js';
 
 // Reads AISBF's JSON endpoints with suitable credentials. A global identity is a token from the nodes' configuration, not a user's token.
@@ -21,7 +21,7 @@ const schemaOf = (ctx: CheckContext, endpoint: EndpointId | undefined) =>
   endpoint === undefined ? undefined : ctx.contract.endpoints[endpoint].schema;
 
 /** Sends a GET and returns its JSON body. If an endpoint is given, the body must match its schema. */
-export function* bodyOf(ctx: CheckContext, request: HttpRequest, endpoint?: EndpointId): Judging<Reading<unknown>> {
+export function* fetchJsonBody(ctx: CheckContext, request: HttpRequest, endpoint?: EndpointId): Judging<Reading<unknown>> {
   return { value: yield* jsonOf(ctx, request, schemaOf(ctx, endpoint)), evidence: [request.key] };
 }
 
@@ -30,8 +30,8 @@ export const globalProbes = (ctx: CheckContext, node: string): readonly HttpRequ
   globalIdentities(ctx.cluster).map((identity) => tokenProbe(ctx, toNode(node), asIdentity(identity.id)));
 
 /** Sends the {@link globalProbes} to a node, once per run, and returns the outcome of each. */
-const tryGlobalTokens = shared(
-  byName,
+const tryGlobalTokens = sharedAcrossCases(
+  nameAsKey,
   (ctx, node: string): Judging<readonly Attempt<unknown>[]> =>
     together(globalProbes(ctx, node).map((request) => attempt(jsonOf(ctx, request, schemaOf(ctx, ctx.contract.tokenProbe))))),
 );
@@ -46,9 +46,9 @@ export function worstOf(attempts: readonly Attempt<unknown>[]): ProbeResult | un
  * Returns the first declared global identity that this node accepts. If it accepts none, the test case ends: as a failure if the node does
  * not respond or another node accepts one, otherwise as not evaluated.
  */
-export const acceptedGlobal = shared(byName, function* (ctx, node: string): Judging<Reading<string>> {
+export const acceptedGlobal = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<Reading<string>> {
   const globals = globalIdentities(ctx.cluster);
-  if (globals.length === 0) end(undeclared('global', 'no global identity is declared'));
+  if (globals.length === 0) end(skippedForMissingSetting('global', 'no global identity is declared'));
   const attempts = yield* tryGlobalTokens(ctx, node);
   const acceptedIndex = attempts.findIndex(({ kind }) => kind === 'value');
   const identity = globals[acceptedIndex];
@@ -74,12 +74,12 @@ export function* readerOf(ctx: CheckContext, node: string, endpoint: EndpointId)
 /** Reads one of AISBF's known endpoints from a node. */
 export function* nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>> {
   const bearer = yield* readerOf(ctx, node, endpoint);
-  return yield* bodyOf(ctx, getRequest(ctx, { to: toNode(node), bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
+  return yield* fetchJsonBody(ctx, getRequest(ctx, { to: toNode(node), bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
 }
 
 /** Reads a known endpoint from any destination. A neighbour (a node of another environment) is read with the identity declared for it. */
-export function* endpointOf(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Reading<unknown>> {
+export function* fetchEndpoint(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Reading<unknown>> {
   if (to.kind === 'node') return yield* nodeEndpoint(ctx, to.id, endpoint);
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : asNobody;
-  return yield* bodyOf(ctx, getRequest(ctx, { to, bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
+  return yield* fetchJsonBody(ctx, getRequest(ctx, { to, bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
 }

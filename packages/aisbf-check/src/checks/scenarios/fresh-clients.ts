@@ -1,16 +1,16 @@
 import { groupBy } from 'es-toolkit';
 import { digest } from '../../model/key.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest } from '../probes/http.js';
 import { requestsToReachAllNodes } from './balancer-roots.js';
-import { balancerChats } from './closed-root.js';
-import { sendRoots } from './root-request.js';
-import { type BalancedRequest, originsOf, rootTraffic } from './root-traffic.js';
+import { emptyBalancerChats } from './closed-root.js';
+import { sendRootRequests } from './root-request.js';
+import { type BalancedRequest, sendRootTraffic, withServingNodes } from './root-traffic.js';
 
 // A sticky balancer sends one client to one node. To reach the other nodes, the requests in this file pose as many different clients.
 
@@ -29,7 +29,7 @@ const QUERY_DIGEST_LENGTH = 12;
  * Builds `GET /` requests through the balancer that each look like a different client: the query, the forwarded address and, if possible,
  * the source address differ. They use the declared tokens, because brute-force protection would count made-up tokens as guesses.
  */
-export const freshClientRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
+export const freshClientRoots = memoizePerObject((ctx: CheckContext): readonly HttpRequest[] => {
   const length = requestsToReachAllNodes(probedNodes(ctx.cluster).length);
   const callers = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)].slice(0, Math.floor(length / MIN_REQUESTS_PER_TOKEN));
   return Array.from({ length }, (_, nth): HttpRequest => {
@@ -67,7 +67,7 @@ const fromClientAddress = (request: HttpRequest, address: string, nth: number): 
  * The `inTurn` flag is dropped, because these chats need not be sent one after the other.
  */
 const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
-  balancerChats(ctx)
+  emptyBalancerChats(ctx)
     .slice(0, requestsToReachAllNodes(probedNodes(ctx.cluster).length))
     .map(({ inTurn: _, ...request }, nth) => ({
       ...fromClientAddress(request, fakeClientAddress(`client-${nth + 1}`), nth),
@@ -75,12 +75,12 @@ const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
     }));
 
 /** Finds out which nodes other clients reach through a sticky balancer. It is used only if a node got no request from this client. */
-export const freshClients = shared(
+export const probeAsFreshClients = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {
-    const traffic = yield* rootTraffic(ctx, undefined);
+    const traffic = yield* sendRootTraffic(ctx, undefined);
     const requests = traffic.closedRoot === undefined ? freshClientRoots(ctx) : freshClientChats(ctx);
-    return originsOf(traffic.prints, yield* sendRoots(ctx, requests));
+    return withServingNodes(traffic.prints, yield* sendRootRequests(ctx, requests));
   },
 );

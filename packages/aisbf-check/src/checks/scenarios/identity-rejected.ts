@@ -3,7 +3,7 @@ import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { answered } from '../core/responses.js';
-import { asIdentity, emptyChat, tokenProbe } from '../probes/http.js';
+import { asIdentity, emptyChatRequest, tokenProbe } from '../probes/http.js';
 
 /**
  * Whether a node rejects an identity before it calls any provider. A node does so if it does not accept the token, or with a 5xx if the
@@ -14,7 +14,7 @@ export function* isIdentityRejected(ctx: CheckContext, to: Destination, identity
   const isUser = identity.kind === 'user';
   if (isUser && identity.username === undefined) return false;
   const bearer = asIdentity(identity.id);
-  const authProbe = isUser ? emptyChat(to, bearer, ctx.contract.chatPath(identity.username)) : tokenProbe(ctx, to, bearer);
+  const authProbe = isUser ? emptyChatRequest(to, bearer, ctx.contract.chatPath(identity.username)) : tokenProbe(ctx, to, bearer);
   const response = yield* attempt(answered(authProbe));
   if (response.kind === 'ended') return false;
   const { http, reading: interpretation } = response.value;

@@ -4,16 +4,16 @@ import { fallbackOf } from '../../contracts/listings.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging } from '../core/judging.js';
-import { completingRoutes } from '../core/nodes.js';
+import { routesExpectedToSucceed } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { directProvidersOf } from '../probes/chat.js';
-import { endpointOf } from './endpoint.js';
+import { fetchEndpoint } from './endpoint.js';
 
 // Finds the providers behind a model name. A rotation spreads chats over its members (pairs of provider and model). An autoselect first
 // calls a selection model, its "selector", which chooses one of several rotations.
 
 /** The providers that a chat may reach, including the one that an autoselect calls to choose a model. */
-export interface Members {
+export interface RouteProviders {
   readonly members: readonly Member[];
   /** The ids of the members' providers. A user's provider is not in `members`, but appears here as `user/<name>/<id>`. */
   readonly providers: readonly string[];
@@ -23,7 +23,7 @@ export interface Members {
   readonly listed?: readonly string[];
 }
 
-const withProviders = (members: readonly Member[]): Members => ({
+const withProviders = (members: readonly Member[]): RouteProviders => ({
   members,
   providers: [...new Set(members.map(({ provider }) => provider))],
 });
@@ -33,15 +33,15 @@ const withProviders = (members: readonly Member[]): Members => ({
  * therefore work before an autoselect is called.
  */
 const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
-  completingRoutes(ctx.cluster).flatMap((route) => {
+  routesExpectedToSucceed(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [];
   });
 
 /** Returns the members of the autoselect `id`: those of its rotations, and its selector. */
-function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<Members> {
-  const autoselects = yield* endpointOf(ctx, to, 'autoselects');
-  const rotations = ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value);
+function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<RouteProviders> {
+  const autoselects = yield* fetchEndpoint(ctx, to, 'autoselects');
+  const rotations = ctx.contract.rotationsOf((yield* fetchEndpoint(ctx, to, 'rotations')).value);
   const autoselect = ctx.contract.autoselectsOf(autoselects.value).get(id);
   if (autoselect === undefined) return withProviders([]);
   const selectorsOf = (): readonly Member[] => {
@@ -68,12 +68,12 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
  * Returns the providers that a model may reach, according to the destination's listings. A model that is not listed reaches none. Ends the
  * test case if the listings cannot be read.
  */
-export function* membersOf(ctx: CheckContext, to: Destination, model: ModelRef, identity: Identity): Judging<Members> {
+export function* fetchRouteProviders(ctx: CheckContext, to: Destination, model: ModelRef, identity: Identity): Judging<RouteProviders> {
   const direct = directProvidersOf(model, identity);
   if (direct !== undefined)
     return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
   if (model.kind === 'rotation') {
-    const listing = yield* endpointOf(ctx, to, 'rotations');
+    const listing = yield* fetchEndpoint(ctx, to, 'rotations');
     return withProviders(ctx.contract.rotationsOf(listing.value).get(model.id) ?? []);
   }
   if (model.kind === 'autoselect') return yield* autoselectMembers(ctx, to, model.id);

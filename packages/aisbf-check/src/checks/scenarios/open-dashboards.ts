@@ -1,10 +1,10 @@
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { loginMeaning } from '../../contracts/dashboard.js';
+import { classifyLoginResponse } from '../../contracts/dashboard.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { loginRequest } from '../probes/dashboard.js';
 import type { Reading } from './endpoint.js';
 
@@ -12,7 +12,7 @@ import type { Reading } from './endpoint.js';
  * Logs in to the dashboard of every node, once per run and account. Returns the ids of the nodes that accept the account (`value`) and the
  * keys of the login requests (`evidence`).
  */
-export const openDashboards = shared(
+export const logInToDashboards = sharedAcrossCases(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Reading<readonly string[]>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -22,7 +22,7 @@ export const openDashboards = shared(
       const response = responses[index];
       if (response?.kind !== 'value') return false;
       const { view, http } = response.value;
-      return loginMeaning(view, http.headers['location']) === 'logged-in';
+      return classifyLoginResponse(view, http.headers['location']) === 'logged-in';
     });
     return { value: acceptingNodes, evidence: requests.map(({ key }) => key) };
   },

@@ -5,14 +5,14 @@
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { destinationName } from '../../model/key.js';
-import { isMeanwhile, type Span } from '../../patterns/moments.js';
+import { overlapsOrJustPrecedes, type TimeSpan } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
 import type { CheckContext } from '../core/check.js';
 
 /** A response that takes less than this multiple of what the same work takes on other nodes is not delayed by its node. */
 const MAX_FACTOR_OVER_CONTROLS = 2;
 
-const overlap = (first: Span, second: Span): boolean => first.fromMs < second.toMs && second.fromMs < first.toMs;
+const overlap = (first: TimeSpan, second: TimeSpan): boolean => first.fromMs < second.toMs && second.fromMs < first.toMs;
 
 /** Returns a key that is equal for requests with the same method, path and identity, whatever their destination. */
 export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
@@ -30,7 +30,7 @@ function durationsOn(control: readonly Exchange[]): (exchange: Exchange) => numb
   const byKind = groupBy(control, requestKindOf);
   return (exchange) => {
     const same = byKind[requestKindOf(exchange)] ?? [];
-    const concurrent = same.filter((other) => isMeanwhile(exchange, other));
+    const concurrent = same.filter((other) => overlapsOrJustPrecedes(exchange, other));
     const comparable = concurrent.length > 0 ? concurrent : same;
     return Math.max(0, ...comparable.map(({ tookMs }) => tookMs));
   };

@@ -6,7 +6,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { messagesOf } from '../probes/chat.js';
-import { mayRepeat } from './repeated-reads.js';
+import { mayRepeatReads } from './repeated-reads.js';
 
 // After one failed call to a provider, a node gets no more calls to it. That single failure may be caused by the provider or by this node's
 // link to it. Further calls through the other nodes show which of the two it is.
@@ -17,7 +17,7 @@ const MAX_CALLS = 16;
 const CALL_INTERVAL_MS = 200;
 
 /** Returns the maximum number of completions that {@link repeatCalls} spends. */
-export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeat(ctx) ? MAX_CALLS : 0);
+export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeatReads(ctx) ? MAX_CALLS : 0);
 
 /** Returns the node that a call passed through. An `Exchange` is a request with its response, and `reading` interprets that response. */
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
@@ -47,7 +47,7 @@ function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, 
  * node and a later call has completed. The diagnosis reads the responses from the run record.
  */
 export function* repeatCalls(ctx: CheckContext, observations: readonly Observation[]): Judging<void> {
-  if (!mayRepeat(ctx)) return;
+  if (!mayRepeatReads(ctx)) return;
   const direct = httpExchanges(observations).filter(
     ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
   );

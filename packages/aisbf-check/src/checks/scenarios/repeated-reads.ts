@@ -3,16 +3,16 @@ import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { bodyBytes } from '../../contracts/http-response.js';
 import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
-import { idleTimes, MIN_AFTER_IDLING } from '../../patterns/after-idling.js';
+import { idleTimes, MIN_FAILURES_AFTER_IDLING } from '../../patterns/after-idling.js';
 import type { Delay } from '../../patterns/delay-pattern.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { isMeanwhile } from '../../patterns/moments.js';
-import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
+import { overlapsOrJustPrecedes } from '../../patterns/moments.js';
+import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import { failuresIn, type Sample, sampleOf } from '../../patterns/sample.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
-import { allowed } from '../core/nodes.js';
+import { isEffectAllowed } from '../core/nodes.js';
 import { factorsOf } from '../probes/http.js';
 import { requestKindOf } from './queued-requests.js';
 
@@ -37,10 +37,10 @@ const LONG_RESPONSE_BYTES = 4 * MAX_BYTES;
 const SLOWDOWN_FACTOR = 2;
 
 /** Whether reads may be repeated. A read-only run is meant to be quick, so it repeats nothing. */
-export const mayRepeat = (ctx: CheckContext): boolean => allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
+export const mayRepeatReads = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
 
 /** Returns the maximum number of repeated reads for one component that is compared with `others` other components. */
-export const maxRepeatedReads = (ctx: CheckContext, others: number): number => (mayRepeat(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
+export const maxRepeatedReads = (ctx: CheckContext, others: number): number => (mayRepeatReads(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
 
 /** Whether a request is a plain, small read: no special token, no cookies, no health check and no padded body. */
 function isRepeatable({ request: { effect, bearer, jar: cookieJar, health, bodyBytes: paddedSize }, http }: Exchange): boolean {
@@ -60,7 +60,7 @@ function repeatedRead(request: HttpRequest, to: Destination, nth: string, pauseM
 /** Returns the pause before each repetition. If the few failures all followed an idle period, the pauses reproduce that period. */
 function pausesFor(samples: readonly Sample[]): readonly number[] {
   const idleMsBeforeFailures = idleTimes(samples).filter((_, index) => samples[index]?.failed);
-  const missingFailures = MIN_AFTER_IDLING - idleMsBeforeFailures.length;
+  const missingFailures = MIN_FAILURES_AFTER_IDLING - idleMsBeforeFailures.length;
   const mayFailAfterIdling = missingFailures > 0 && Math.min(...idleMsBeforeFailures) >= MIN_IDLE_MS;
   if (mayFailAfterIdling) return Array.from({ length: missingFailures }, () => Math.min(MAX_IDLE_MS, ...idleMsBeforeFailures));
   return Array.from({ length: FAILURE_ROUNDS }, () => READ_INTERVAL_MS);
@@ -72,9 +72,9 @@ function pausesFor(samples: readonly Sample[]): readonly number[] {
  * @param samples the requests to this component
  * @param all all exchanges of the run
  */
-export function* repeatFailed(ctx: CheckContext, to: Destination, samples: readonly Sample[], all: readonly Exchange[]): Judging<void> {
+export function* repeatFailedRead(ctx: CheckContext, to: Destination, samples: readonly Sample[], all: readonly Exchange[]): Judging<void> {
   const failures = failuresIn(samples).flatMap(({ exchange }) => exchange ?? []);
-  if (!mayRepeat(ctx) || failures.length === 0) return;
+  if (!mayRepeatReads(ctx) || failures.length === 0) return;
   const isHarmless = failures.every(({ http, tookMs }) => http?.status !== 429 && (http !== undefined || tookMs < QUICK_FAILURE_MS));
   if (!isHarmless) return;
   const isPatternSettled = ['always', 'by-size', 'after-idling'].includes(failurePatternOf(samples)?.pattern ?? '');
@@ -96,9 +96,9 @@ export function* repeatFailed(ctx: CheckContext, to: Destination, samples: reado
 const isAccepted = ({ http }: Exchange): boolean => [200, 400, 422].includes(http?.status ?? 0);
 
 /** Removes the exchanges that may have been queued behind a long response of this run. */
-export function undisturbed(exchanges: readonly Exchange[], others: readonly Exchange[]): readonly Exchange[] {
+export function notBehindLongResponses(exchanges: readonly Exchange[], others: readonly Exchange[]): readonly Exchange[] {
   const long = [...exchanges, ...others].filter(({ http }) => http !== undefined && bodyBytes(http) > LONG_RESPONSE_BYTES);
-  return exchanges.filter((one) => !long.some((other) => isMeanwhile(one, other)));
+  return exchanges.filter((one) => !long.some((other) => overlapsOrJustPrecedes(one, other)));
 }
 
 /** Finds a read that uses Redis as a chat does, but costs no completion. */
@@ -106,13 +106,13 @@ export const cacheReadIn = (exchanges: readonly Exchange[]): Exchange | undefine
   exchanges.find((one) => one.request.needsCache === true && one.http?.status === 200 && isRepeatable(one));
 
 /** Finds the read that is most worth repeating: compared with the same read on other components, it was usually slow, or once very slow. */
-export function lateReadIn(exchanges: readonly Exchange[], others: readonly Exchange[]): Exchange | undefined {
-  const reads = undisturbed(exchanges, others).filter((one) => isAccepted(one) && isRepeatable(one));
+export function slowReadToRepeat(exchanges: readonly Exchange[], others: readonly Exchange[]): Exchange | undefined {
+  const reads = notBehindLongResponses(exchanges, others).filter((one) => isAccepted(one) && isRepeatable(one));
   if (reads.every(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
   const elsewhere = groupBy(others, requestKindOf);
   const excessMs = (exchange: Exchange): number => {
     const same = elsewhere[requestKindOf(exchange)] ?? [];
-    const concurrent = same.filter((other) => isMeanwhile(exchange, other));
+    const concurrent = same.filter((other) => overlapsOrJustPrecedes(exchange, other));
     const usualMs = medianBy(concurrent.length > 0 ? concurrent : same, ({ tookMs }) => tookMs);
     return isSlow(exchange.tookMs, 'response', usualMs, SLOWDOWN_FACTOR) ? exchange.tookMs - usualMs : 0;
   };
@@ -130,7 +130,7 @@ export function lateReadIn(exchanges: readonly Exchange[], others: readonly Exch
  * Repeats a read, each time to the other components as well, until a delay is proven or the read has been fast for a while.
  * @param detectDelay receives the component's responses and, for each round, the slowest response of the others
  */
-export function* repeatLate<T extends Delay>(
+export function* repeatSlowRead<T extends Delay>(
   ctx: CheckContext,
   { request }: Exchange,
   others: readonly Destination[],
@@ -139,7 +139,7 @@ export function* repeatLate<T extends Delay>(
   const samples: Sample[] = [];
   const controls: Exchange[] = [];
   let lastLateRound = 0;
-  for (let round = 0; mayRepeat(ctx) && round < DELAY_ROUNDS; round += 1) {
+  for (let round = 0; mayRepeatReads(ctx) && round < DELAY_ROUNDS; round += 1) {
     if (round - lastLateRound >= MAX_QUIET_ROUNDS) break;
     const nth = `late-${request.factors.node ?? request.to.kind}-${round}`;
     const sent = httpExchanges(yield* observeAll([request.to, ...others].map((to) => repeatedRead(request, to, nth))));
@@ -152,7 +152,7 @@ export function* repeatLate<T extends Delay>(
     controls.push(slowest);
     const delay = detectDelay(samples, controls);
     if (delay !== undefined) return delay;
-    const isOnlySuspectLate = lateAlone([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0;
+    const isOnlySuspectLate = lateWhileOthersFast([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0;
     if (isOnlySuspectLate) lastLateRound = round;
     // Brute-force protection counts rejections, and a delay on all components has another cause.
     else if (suspect.http?.status !== 200 || Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS) break;

@@ -6,10 +6,10 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { DECLARATIONS } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { identityOf, nodesBehind, probedNodes } from '../core/nodes.js';
+import { identityOf, nodesReachedThrough, probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { type ChatKind, completionOf } from './chat-result.js';
+import { type ChatKind, sendForCompletion } from './chat-result.js';
 import { nodeEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { sendChat } from './send-chat.js';
@@ -52,7 +52,7 @@ function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: 
 
 function* completesOn(ctx: CheckContext, node: string, chat: Chat): Judging<boolean> {
   const sent = yield* attempt(sendChat(ctx, toNode(node), chat));
-  return sent.kind === 'value' && (yield* completionOf(sent.value)) !== undefined;
+  return sent.kind === 'value' && (yield* sendForCompletion(sent.value)) !== undefined;
 }
 
 const mayUseGlobalRoutes = ({ kind, role }: Identity): boolean => kind === 'global' || role === 'admin';
@@ -74,7 +74,7 @@ function* hasOtherCaller(ctx: CheckContext, route: Route, chat: Chat): Judging<b
  * failed for another reason. The result is a failure if the route lists this user or none of its identities can call it. Otherwise the test
  * case is not evaluated.
  */
-export function* lacksRole(
+export function* explainByMissingRole(
   ctx: CheckContext,
   to: Destination,
   route: Route,
@@ -82,7 +82,7 @@ export function* lacksRole(
   result: TestResult,
 ): Judging<TestResult<ChatKind> | undefined> {
   if (!mayLackRole(chat, result)) return undefined;
-  const node = yield* nodeWithRoute(ctx, nodesBehind(ctx, to), chat);
+  const node = yield* nodeWithRoute(ctx, nodesReachedThrough(ctx, to), chat);
   if (node === undefined || (yield* completesAnywhere(ctx, chat))) return undefined;
   const { identity, model } = chat;
   const reason = `${identity.id} cannot call ${model.kind} ${model.id}: ${node} has it, but global routes need the role admin`;

@@ -39,7 +39,7 @@ function* send(ctx: CheckContext, request: HttpRequest): Judging<RootRequest> {
 }
 
 /** Sends the requests concurrently and judges each response. */
-export const sendRoots = (ctx: CheckContext, requests: readonly HttpRequest[]): Judging<readonly RootRequest[]> =>
+export const sendRootRequests = (ctx: CheckContext, requests: readonly HttpRequest[]): Judging<readonly RootRequest[]> =>
   together(requests.map((request) => send(ctx, request)));
 
 /** Whether the outcome is evidence about the target. A request that was skipped, or that failed on this machine, is not. */

@@ -1,12 +1,12 @@
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { shared } from '../core/shared.js';
-import { withoutSending } from '../core/without-sending.js';
-import { balancerRoots, directRoots } from './balancer-roots.js';
-import { balancerChats, directChat, isRootClosed } from './closed-root.js';
+import { sharedAcrossCases } from '../core/shared.js';
+import { fromExistingResponses } from '../core/without-sending.js';
+import { balancerRootRequests, directRootRequests } from './balancer-roots.js';
+import { emptyBalancerChats, emptyDirectChats, isRootClosed } from './closed-root.js';
 import { fingerprintsOf, type Origin, originOf, type ResponseFingerprints, uniqueNodes } from './response-origin.js';
-import { isEvidenceOfTarget, type RootRequest, sendRoots } from './root-request.js';
+import { isEvidenceOfTarget, type RootRequest, sendRootRequests } from './root-request.js';
 
 /** A request through the balancer, with the evidence of which node served it. */
 export type BalancedRequest = RootRequest & Origin;
@@ -55,7 +55,7 @@ function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedReque
 }
 
 /** Adds to each request which node served it, and drops the requests that are no evidence about the balancer. */
-export const originsOf = (prints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
+export const withServingNodes = (prints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
   sent.filter(isEvidenceOfTarget).map((request) => {
     const origin = request.http === undefined ? { isForeign: false } : originOf(prints, request.http);
     return { ...request, ...origin };
@@ -66,27 +66,27 @@ const fingerprintsFrom = (direct: RootTraffic['direct']): ResponseFingerprints =
 
 /** Collects the traffic with empty chats instead of `GET /`. The direct failure rate of the nodes still comes from their root requests. */
 function* chatTraffic(ctx: CheckContext, nodes: readonly string[], roots: RootTraffic['direct']): Judging<RootTraffic> {
-  const sent = yield* sendRoots(ctx, balancerChats(ctx));
-  const chats = yield* together(nodes.map((node) => sendRoots(ctx, directChat(ctx, node))));
+  const sent = yield* sendRootRequests(ctx, emptyBalancerChats(ctx));
+  const chats = yield* together(nodes.map((node) => sendRootRequests(ctx, emptyDirectChats(ctx, node))));
   const prints = fingerprintsFrom(new Map(nodes.map((node, index) => [node, chats[index] ?? []])));
-  const balanced = originsOf(prints, sent);
+  const balanced = withServingNodes(prints, sent);
   return { sent, balanced, direct: roots, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
 }
 
 /** Sends `GET /` through the balancer often enough to reach every node, and also to each node directly. All checks share the result. */
-export const rootTraffic = shared(
+export const sendRootTraffic = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<RootTraffic> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-    const roots = balancerRoots(ctx);
+    const roots = balancerRootRequests(ctx);
     // The sequential requests go first, so that no other request of this run comes between them at the balancer.
-    yield* observeAll([...nodes.flatMap((node) => directRoots(ctx, node)), ...roots.filter(({ inTurn }) => inTurn === true)]);
-    const sent = yield* sendRoots(ctx, roots);
-    const requests = yield* together(nodes.map((node) => sendRoots(ctx, directRoots(ctx, node))));
+    yield* observeAll([...nodes.flatMap((node) => directRootRequests(ctx, node)), ...roots.filter(({ inTurn }) => inTurn === true)]);
+    const sent = yield* sendRootRequests(ctx, roots);
+    const requests = yield* together(nodes.map((node) => sendRootRequests(ctx, directRootRequests(ctx, node))));
     const direct = new Map(nodes.map((node, index) => [node, requests[index] ?? []]));
     const prints = fingerprintsFrom(direct);
-    const balanced = originsOf(prints, sent);
+    const balanced = withServingNodes(prints, sent);
     const isRootHidden = yield* isRootClosed(ctx, balanced, [...direct.values()].flat());
     const closedRoot = isRootHidden ? balanced[0] : undefined;
     if (closedRoot !== undefined) {
@@ -100,6 +100,6 @@ export const rootTraffic = shared(
 
 /** Returns {@link RootTraffic.maybeNodes} from the requests that other checks have sent. It sends nothing itself. */
 export const knownMaybeNodes = (ctx: CheckContext): Judging<ReadonlySet<string>> =>
-  withoutSending(ctx, function* (readOnlyCtx) {
-    return (yield* rootTraffic(readOnlyCtx, undefined)).maybeNodes;
+  fromExistingResponses(ctx, function* (readOnlyCtx) {
+    return (yield* sendRootTraffic(readOnlyCtx, undefined)).maybeNodes;
   });

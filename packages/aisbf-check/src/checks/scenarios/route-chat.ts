@@ -8,24 +8,24 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
-import { identityOf, nodesBehind, probedNodes } from '../core/nodes.js';
-import { isUndeclared, needMissing, withData } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { identityOf, nodesReachedThrough, probedNodes } from '../core/nodes.js';
+import { isSkippedForMissingSetting, needMissing, withData } from '../core/results.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
-import { type ChatData, type ChatKind, chatResult } from './chat-result.js';
+import { type ChatData, type ChatKind, sendAndJudgeChat } from './chat-result.js';
 import { chatWithinTimeout } from './chat-within-timeout.js';
 import { lookUpDisabled } from './disabled-providers.js';
 import { nodeEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
-import { type Members, membersOf } from './members.js';
-import { lacksRole } from './role.js';
+import { fetchRouteProviders, type RouteProviders } from './members.js';
+import { explainByMissingRole } from './role.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
 // Sends a chat over a route of the cluster file and evaluates the response. Each `yield*` sends requests and waits for their responses.
 
 /** A route, and the chat with which one identity calls it. */
-export interface Subject {
+export interface RouteAndChat {
   readonly route: Route;
   readonly chat: Chat;
 }
@@ -33,7 +33,7 @@ export interface Subject {
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
 /** Returns the route and chat of a test case, or undefined if its route, identity or model is unknown. */
-export function subjectOf(ctx: CheckContext, testCase: TestCase): Subject | undefined {
+export function routeAndChatOf(ctx: CheckContext, testCase: TestCase): RouteAndChat | undefined {
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
   const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
@@ -48,9 +48,9 @@ export const destinationOf = (testCase: TestCase): Destination =>
   testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
 /** Returns the providers of the chat's model according to each node that the test case may reach. Unreadable listings are left out. */
-function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly Members[]> {
-  const nodes = nodesBehind(ctx, destinationOf(testCase));
-  const listings = yield* together(nodes.map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
+function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
+  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
+  const listings = yield* together(nodes.map((node) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
   return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
 }
 
@@ -62,7 +62,7 @@ function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judgi
 }
 
 /** Returns the provider, or the candidate providers, of a test case as `Factors`: the properties by which the diagnosis groups results. */
-export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Subject): Judging<Factors> {
+export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
   const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
   const members = yield* membersBehind(ctx, testCase, chat);
@@ -70,7 +70,7 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Su
 }
 
 /** Sends the chat of a route. If a stream could put a provider into cooldown, it is sent without streaming; the check `streaming` reports that. */
-function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: Subject): Judging<HttpRequest> {
+function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: RouteAndChat): Judging<HttpRequest> {
   const to = destinationOf(testCase);
   const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
   const chat = isUnsafeStream ? omit(declared, ['stream']) : declared;
@@ -81,8 +81,8 @@ function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }:
 /** If the chat was skipped on every node for a missing key in the cluster file, returns that result for the balancer's test case too. */
 function* undeclaredOnNodes(ctx: CheckContext, testCase: TestCase, result: TestResult): Judging<TestResult<ChatKind> | undefined> {
   if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
-  const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => routeChat(ctx, { ...testCase, node: id, entry: 'direct' })));
-  return direct.every(({ verdict }) => isUndeclared(verdict)) ? direct[0]?.verdict : undefined;
+  const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...testCase, node: id, entry: 'direct' })));
+  return direct.every(({ verdict }) => isSkippedForMissingSetting(verdict)) ? direct[0]?.verdict : undefined;
 }
 
 const DEFAULT_EXPECTATION: Expectation = { status: 200 };
@@ -96,7 +96,7 @@ export interface RouteChat {
 }
 
 function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
-  const subject = subjectOf(ctx, testCase);
+  const subject = routeAndChatOf(ctx, testCase);
   if (subject === undefined)
     return { verdict: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
   const { chat, route } = subject;
@@ -113,13 +113,13 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
   const sent = { question: request, observation: yield* observe(request) };
   const destination = destinationOf(testCase);
   const isStream = request.chat?.stream === true;
-  const result = yield* chatResult(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
+  const result = yield* sendAndJudgeChat(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
   // The diagnosis needs these reads to report who disabled the provider and until when.
   if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
   // The diagnosis needs the types of the providers to recognise a defect of the release.
   const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
   if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
-  const roleResult = yield* lacksRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
+  const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
   if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
   const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
   if (undeclared !== undefined) return { verdict: { ...undeclared, factors }, sent };
@@ -131,4 +131,4 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
 const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
 
 /** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
-export const routeChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = shared(cacheKeyOf, judgeChat);
+export const judgeRouteChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeChat);

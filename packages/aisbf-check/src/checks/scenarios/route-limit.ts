@@ -6,14 +6,14 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Layer, TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { type DeclarationName, noneDeclared } from '../core/declare.js';
+import { type DeclarationName, missingSettingReason } from '../core/declare.js';
 import { type Judging, observe } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
 import { confirmationRequest } from '../probes/confirmation-request.js';
-import { chatCases, chatCost, withSharedReads } from './chat-cases.js';
+import { chatCases, chatCost, splitOffSharedReadCost } from './chat-cases.js';
 import type { ChatKind } from './chat-result.js';
-import { type RouteChat, routeChat } from './route-chat.js';
+import { judgeRouteChat, type RouteChat } from './route-chat.js';
 
 /** The result codes and data of the checks `latency` and `cost`. */
 export interface LimitKind {
@@ -73,7 +73,7 @@ function* confirmResponse(
 
 /** Evaluates one test case: gets the route's chat and, if that chat passed, compares its response with the limit. */
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
-  const { verdict: chatOutcome, sent } = yield* routeChat(ctx, testCase);
+  const { verdict: chatOutcome, sent } = yield* judgeRouteChat(ctx, testCase);
   if (chatOutcome.status === 'not-evaluated') return chatOutcome;
   const { factors = {} } = chatOutcome;
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
@@ -108,7 +108,7 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     version: limit.version,
     notApplicable(ctx) {
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-      return routesWithLimit(ctx).length === 0 ? noneDeclared(limit.declares) : undefined;
+      return routesWithLimit(ctx).length === 0 ? missingSettingReason(limit.declares) : undefined;
     },
     // The permission `spends` allows requests that cost money.
     needs: () => [['spends']],
@@ -116,11 +116,13 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
     isChatOfEach: true,
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
-    worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
+    worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
     // `route-matrix` sends the same requests, so a plan counts them once.
     asksAs: 'route-matrix',
     *judge(testCase, ctx) {
-      return allowed(ctx, 'spends') ? yield* judgeLimit(limit, ctx, testCase) : spendsNotAllowed('testing a limit takes a completion');
+      return isEffectAllowed(ctx, 'spends')
+        ? yield* judgeLimit(limit, ctx, testCase)
+        : spendsNotAllowed('testing a limit takes a completion');
     },
   });
 }

@@ -1,22 +1,22 @@
 import type { ChatTarget } from '../../contracts/contract.js';
 import { destinationName } from '../../model/key.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, end, type Judging, observe, observeAll, together } from '../core/judging.js';
 import { identityOf, probedNodes } from '../core/nodes.js';
-import { needMissing, undeclared } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { needMissing, skippedForMissingSetting } from '../core/results.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { soleCallerKey } from '../core/sole-callers.js';
 import { chatRequest, modelName, routesByModel } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
-import { controlsFor } from './controls.js';
+import { controlChatsFor } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
-import { type Members, membersOf } from './members.js';
+import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
@@ -47,7 +47,7 @@ const chatName = ({ identity, model, stream, lookTwice, routePrompt }: Chat): st
 const addressedChatName = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatName(chat)]);
 
 /** Names the group of chats that reach the same unknown providers. All identities share a global route, but each user's routes are separate. */
-export function groupOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): string {
+export function providerGroupNameOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): string {
   const ownerPrefix = model.kind.startsWith('user-') ? `${identity.username ?? identity.id}'s ` : '';
   return `${ownerPrefix}${modelName(model)}`;
 }
@@ -55,7 +55,10 @@ export function groupOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): 
 /** Returns a result if the release has no endpoint for this chat, otherwise undefined. */
 export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
-  return undeclared('user', `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`);
+  return skippedForMissingSetting(
+    'user',
+    `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`,
+  );
 }
 
 /**
@@ -65,13 +68,13 @@ export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat
 const requestBuilder =
   (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
   (to, way) =>
-    chatRequest(ctx, { to, ...chat, providers, way, ...(providers === undefined ? { sentinel: groupOf(chat) } : {}) });
+    chatRequest(ctx, { to, ...chat, providers, way, ...(providers === undefined ? { sentinel: providerGroupNameOf(chat) } : {}) });
 
 export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');
 
 const isDirect = ({ model }: Chat): boolean => model.kind === 'provider' || model.kind === 'user-provider';
 
-const targetCache = oncePer((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
+const targetCache = memoizePerObject((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
 
 /** Returns the targets of a chat. They are cached, because callers compare them with `===`. */
 function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
@@ -87,20 +90,20 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
   const buildRequest = requestBuilder(ctx, chat, undefined);
   const { model } = chat;
   const send = (node: string) => tryChatTargets(toNode(node), targetsOf(ctx, chat), buildRequest);
-  const previous = yield* waitForSentinel(ctx, { model, group: groupOf(chat), send }, to.kind === 'node' ? to.id : undefined);
+  const previous = yield* waitForSentinel(ctx, { model, group: providerGroupNameOf(chat), send }, to.kind === 'node' ? to.id : undefined);
   return previous?.meaning?.code === 'completed' ? previous.target : undefined;
 }
 
 /** Sends control chats (direct chats that show whether each provider works), and returns the providers that the chat can reach. */
-function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, members: Members): Judging<readonly string[]> {
+function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, members: RouteProviders): Judging<readonly string[]> {
   if (!isDirect(chat)) return yield* reachableProviders(ctx, to, members);
-  if (chat.stream === true) yield* observeAll(yield* controlsFor(ctx, to, members.members));
+  if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, members.members));
   return members.providers;
 }
 
 /** Returns the providers that a chat may reach, or undefined if they are unknown. Ends the test case if the destination does not respond. */
 function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judging<readonly string[] | undefined> {
-  const members = yield* attempt(membersOf(ctx, to, chat.model, chat.identity));
+  const members = yield* attempt(fetchRouteProviders(ctx, to, chat.model, chat.identity));
   if (members.kind === 'ended' && members.verdict.code === 'no-answer') end(members.verdict);
   const providers = members.kind === 'value' ? yield* sendControls(ctx, { to, chat }, members.value) : undefined;
   // A caller that the node rejects reaches no provider, whatever the listings say.
@@ -120,7 +123,7 @@ export interface PreparedChat {
  * stream first needs direct control chats to its providers on the same node, or the runner does not send it. If the providers are unknown,
  * one node goes first ({@link waitForSentinel}). Ends the test case if the chat cannot or must not be sent.
  */
-export const prepareChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
+export const prepareChat = sharedAcrossCases(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
   const impossibleResult = whyChatIsImpossible(ctx, chat);
   if (impossibleResult !== undefined) end(impossibleResult);
@@ -134,7 +137,7 @@ export const prepareChat = shared(addressedChatName, function* (ctx, sending: Ad
 });
 
 /** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
-export const tryChat = shared(addressedChatName, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
+export const tryChat = sharedAcrossCases(addressedChatName, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
   const { buildRequest, ways } = yield* prepareChat(ctx, sending);
   return (yield* tryChatTargets(sending.to, ways, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
 });
@@ -143,7 +146,7 @@ const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
   together(probedNodes(ctx.cluster).map(({ id }) => attempt(tryChat(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
 
 /** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
-const provenTarget = shared(chatName, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
+const provenTarget = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
   const targets = targetsOf(ctx, chat);
   if (targets.length < 2) return undefined;
   const sent = (yield* sendToEveryNode(ctx, chat)).flatMap((one) => (one.kind === 'value' ? [one.value] : []));
@@ -177,7 +180,7 @@ function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging
   const nodes = yield* together(
     probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly string[] | 'refused' | 'unknown'> {
       if (yield* isIdentityRejected(ctx, toNode(id), chat.identity)) return 'refused';
-      const members = yield* attempt(membersOf(ctx, toNode(id), chat.model, chat.identity));
+      const members = yield* attempt(fetchRouteProviders(ctx, toNode(id), chat.model, chat.identity));
       return members.kind === 'value' ? yield* sendControls(ctx, { to: toNode(id), chat }, members.value) : 'unknown';
     }),
   );

@@ -11,7 +11,7 @@ const DIRECT_MODEL_KINDS: readonly string[] = ['provider', 'user-provider'];
  * `failoverShows` says whether the run can notice a provider that failed while another one took over the chat. That needs Redis, where the
  * failed provider gets a cooldown key.
  */
-export function sentinelFirst(
+export function routesNeedingSentinel(
   cluster: Cluster,
   contract: Contract,
 ): { readonly routes: readonly string[]; readonly failoverShows: boolean } {

@@ -4,7 +4,7 @@ import { http, instead, patched } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { rerun } from '../../../testing/stored/rerun.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import type { RunRecord } from '../../record/events.js';
 import type { Check, CheckContext } from '../core/check.js';
@@ -96,7 +96,7 @@ describe('a user who is no administrator', () => {
 describe('the endpoints through which a user calls a global route', () => {
   const SECOND = `user-rotation/${ROTATION}`;
   const ways = [GROUP, SECOND].map((model) => ({ path: '/api/u/admin/chat/completions', model }));
-  const withWays = oncePer((ctx: CheckContext): CheckContext => ({ ...ctx, contract: { ...ctx.contract, chatWays: () => ways } }));
+  const withWays = memoizePerObject((ctx: CheckContext): CheckContext => ({ ...ctx, contract: { ...ctx.contract, chatWays: () => ways } }));
   /** The route matrix with a contract that has 2 such endpoints. */
   const twoWays: Check = { ...routeMatrix, judge: (testCase, ctx) => routeMatrix.judge(testCase, withWays(ctx)) };
 

@@ -2,7 +2,7 @@ import { groupBy, partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
 import { destinationName } from '../../model/key.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { detectConstantSlowness } from '../../patterns/slowness.js';
 
 /**
  * Returns the nodes that are slow on every new connection while other nodes are not. That already explains any other delay of such a node.
@@ -16,6 +16,6 @@ export function slowNodesIn(all: readonly Exchange[]): ReadonlySet<string> {
   const byNode = Object.entries(groupBy(reads.filter(hasResponse), ({ request }) => destinationName(request.to)));
   const [slow, quick] = partition(byNode, ([, exchanges]) => exchanges.every(({ tookMs }) => isSlow(tookMs, 'response')));
   const quickExchanges = quick.flatMap(([, exchanges]) => exchanges);
-  const clearlySlower = slow.filter(([, exchanges]) => slownessOf(exchanges, quickExchanges) !== undefined);
+  const clearlySlower = slow.filter(([, exchanges]) => detectConstantSlowness(exchanges, quickExchanges) !== undefined);
   return new Set(clearlySlower.map(([node]) => node));
 }

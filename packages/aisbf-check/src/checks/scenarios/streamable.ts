@@ -4,12 +4,12 @@ import type { Destination } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, end, type Judging, together } from '../core/judging.js';
-import { nodesBehind } from '../core/nodes.js';
+import { nodesReachedThrough } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { endpointOf } from './endpoint.js';
+import { fetchEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
-import { membersOf } from './members.js';
+import { fetchRouteProviders } from './members.js';
 
 // Decides whether a chat may be streamed. Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
 
@@ -24,8 +24,8 @@ interface Responder {
 
 /** Returns the providers that may write the response to a chat on one node. */
 function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
-  const { providers, responders = providers } = yield* membersOf(ctx, toNode(node), model, identity);
-  const listed = ctx.contract.providersOf((yield* endpointOf(ctx, toNode(node), 'providers')).value);
+  const { providers, responders = providers } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
+  const listed = ctx.contract.providersOf((yield* fetchEndpoint(ctx, toNode(node), 'providers')).value);
   // No listing has a user's own providers. Any other provider that is not listed does not exist, so it gets no stream.
   const existing = responders.filter((provider) => model.kind === 'user-provider' || listed.has(provider));
   return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
@@ -35,7 +35,7 @@ function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Cha
 type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
 
 function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {
-  const nodes = nodesBehind(ctx, to);
+  const nodes = nodesReachedThrough(ctx, to);
   const listings = yield* together(nodes.map((node) => attempt(respondersOn(ctx, node, chat))));
   const [first] = listings;
   if (first?.kind === 'ended' && listings.every(({ kind }) => kind === 'ended')) return { unreadable: first.verdict };

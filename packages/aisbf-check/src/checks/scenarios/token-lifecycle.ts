@@ -5,10 +5,10 @@ import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
 import { probedNodes, writableUsers } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { convergenceRequest } from '../probes/convergence.js';
 import { tokenProbe, toNode } from '../probes/http.js';
-import { type TokenRow, tokenRow } from '../probes/token-row.js';
+import { canaryTokenStatements, type TokenRow } from '../probes/token-row.js';
 import { convergenceWindowMs } from './convergence.js';
 import { isDeactivated } from './token-owner.js';
 
@@ -51,7 +51,7 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
 function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
   const ownerCheck = 'revocation';
   const descriptionSuffix = ' revocation';
-  const row = tokenRow(ctx, identity, ownerCheck, descriptionSuffix);
+  const row = canaryTokenStatements(ctx, identity, ownerCheck, descriptionSuffix);
   return convergenceRequest({
     title: `the life of a token of ${identity.username ?? ''}, watched by every node`,
     effect: 'mutates',
@@ -78,7 +78,7 @@ const isShownNowhere = ({ outcome }: Observation): boolean =>
  * Changes a token of the dedicated test user while every node is polled, and returns the probe that did so. Returns undefined if the
  * database lacks that user. Checks that request the same changes share the probe.
  */
-export const watchedToken = shared(
+export const changeTokenAndPollNodes = sharedAcrossCases(
   (names: readonly ChangeName[]) => names.join(),
   function* (ctx, names): Judging<ConvergenceRequest | undefined> {
     for (const identity of writableUsers(ctx)) {

@@ -16,7 +16,7 @@ export interface TokenOwner {
 }
 
 /** Builds the query for an identity's token and its user. It returns at most one row, because tokens are unique. */
-export function ownerRequest({ contract }: CheckContext, { id }: Identity): SqlRequest {
+export function tokenOwnerRequest({ contract }: CheckContext, { id }: Identity): SqlRequest {
   const users = contract.requiredColumns['users'] ?? [];
   const columns = [
     'u.username',
@@ -41,7 +41,7 @@ export type OwnerLookup =
 
 /** Looks up the owner of an identity's token. */
 export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<OwnerLookup> {
-  const { outcome } = yield* observe(ownerRequest(ctx, identity));
+  const { outcome } = yield* observe(tokenOwnerRequest(ctx, identity));
   if (outcome.kind !== 'answered') {
     // A `withheld` query was never sent. Any other query was sent and failed.
     const why = outcome.kind === 'withheld' ? outcome.detail : outcome.message;

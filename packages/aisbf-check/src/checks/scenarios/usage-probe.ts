@@ -1,12 +1,12 @@
 import type { Outcome } from '../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
-import { allowed } from '../core/nodes.js';
+import { isEffectAllowed } from '../core/nodes.js';
 import { bracketRequest } from '../probes/bracket.js';
 import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { countOf } from './canary-row.js';
-import { completionRoute, usageCount } from './usage-rows.js';
+import { sqlCountOf } from './canary-row.js';
+import { chatThatWritesUsage, usageCountRequest } from './usage-rows.js';
 
 /** A chat, and the "bracket" around it: a compound probe that reads the database before and after it sends the chat. */
 export interface UsageProbe {
@@ -20,12 +20,12 @@ export interface UsageProbe {
  * `nth` is the label that keeps the chat apart from those of other checks.
  */
 export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', withinMs = 5000 } = {}): UsageProbe | undefined {
-  const route = allowed(ctx, 'spends') ? completionRoute(ctx) : undefined;
+  const route = isEffectAllowed(ctx, 'spends') ? chatThatWritesUsage(ctx) : undefined;
   if (route === undefined) return undefined;
   const { identity, model } = route;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
   if (chat === undefined) return undefined;
-  const count = usageCount(route, node);
+  const count = usageCountRequest(route, node);
   const bracket = bracketRequest({
     title: `usage rows of ${identity.id} around a chat through ${node}`,
     effect: 'spends',
@@ -39,11 +39,11 @@ export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', wit
 
 /** Returns the number of rows before the chat, or undefined if they could not be counted. */
 export const rowsBefore = (outcome: Outcome): number | undefined =>
-  outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? countOf(outcome.answer.before[0]) : undefined;
+  outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? sqlCountOf(outcome.answer.before[0]) : undefined;
 
 /** Returns the number of rows that the chat added, or undefined if they could not be counted. */
 export function usageRowsAdded(outcome: Outcome): number | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const [before, after] = [rowsBefore(outcome), countOf(outcome.answer.after[0]?.outcome)];
+  const [before, after] = [rowsBefore(outcome), sqlCountOf(outcome.answer.after[0]?.outcome)];
   return before === undefined || after === undefined ? undefined : after - before;
 }

@@ -3,7 +3,7 @@ import type { ModelRef } from '../../contracts/contract.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
-import { allowed, completingRoutes, identityOf } from '../core/nodes.js';
+import { identityOf, isEffectAllowed, routesExpectedToSucceed } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
 // A node logs each chat of a user as a "usage row" in the MySQL table `user_token_usage`. Checks count these rows before and after a chat
@@ -25,7 +25,7 @@ export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT_SQL;
  * Builds the query that counts the usage rows of a token for a provider. `tokenOf` is a placeholder for the identity's secret token.
  * @param nth distinguishes repetitions of the query, which would otherwise be sent only once
  */
-export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlRequest =>
+export const usageCountRequest = ({ identity, model }: CountedChat, nth?: string): SqlRequest =>
   sqlRequest({
     title: `usage rows of ${identity.id} for ${model.id}`,
     sql: COUNT_SQL,
@@ -38,8 +38,8 @@ export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlR
  * Chooses a chat that writes a usage row, among the declared routes that are expected to succeed. It prefers a provider that the user has
  * configured (`user-provider`) to a global one (`provider`).
  */
-export function completionRoute(ctx: CheckContext): CountedChat | undefined {
-  const candidates = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
+export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined {
+  const candidates = routesExpectedToSucceed(ctx.cluster).flatMap((route): readonly CountedChat[] => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     return route.identities.flatMap((id) => {
@@ -57,5 +57,5 @@ export function completionRoute(ctx: CheckContext): CountedChat | undefined {
  * Like {@link chatThatWritesUsage}, but returns undefined unless the run may send chats (`spends`) and write to the database (`mutates`).
  * The write is a test token. A node that accepts that token uses the declared database, so its usage rows must appear there.
  */
-export const countedRoute = (ctx: CheckContext): CountedChat | undefined =>
-  allowed(ctx, 'spends') && allowed(ctx, 'mutates') ? completionRoute(ctx) : undefined;
+export const chatForUsageCounting = (ctx: CheckContext): CountedChat | undefined =>
+  isEffectAllowed(ctx, 'spends') && isEffectAllowed(ctx, 'mutates') ? chatThatWritesUsage(ctx) : undefined;

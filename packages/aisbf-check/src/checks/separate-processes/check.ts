@@ -3,10 +3,10 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { declaredWorkers, declaresSeveralWorkers } from '../core/choices.js';
 import { afterAll, type Judging, type Responses } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { fail, notApplicable, notEvaluated, pass, unknown } from '../core/results.js';
 import type { SeparateProcessesKind, Separation } from './kind.js';
-import { evidenceOf, maxRequestsPerNode, separations } from './separations.js';
+import { evidenceOf, identifyNodeProcesses, maxRequestsPerNode } from './separations.js';
 
 const CHECK = 'separate-processes';
 
@@ -30,7 +30,7 @@ function unidentifiedResult(
   reason: string,
   evidence: readonly string[],
 ): TestResult<SeparateProcessesKind> {
-  const couldLoginsDecide = !allowed(ctx, 'mutates') && !declaresSeveralWorkers(ctx.cluster, node);
+  const couldLoginsDecide = !isEffectAllowed(ctx, 'mutates') && !declaresSeveralWorkers(ctx.cluster, node);
   return notApplicable('not-declared', reason, evidence, { because: couldLoginsDecide ? 'no-process-mark' : 'no-login-count' });
 }
 
@@ -52,7 +52,7 @@ function judgeSeveral(
 }
 
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SeparateProcessesKind>> {
-  const state = (yield* separations(ctx, undefined)).get(node) ?? { kind: 'unseen' };
+  const state = (yield* identifyNodeProcesses(ctx, undefined)).get(node) ?? { kind: 'unseen' };
   const responses = yield* afterAll();
   const evidence = evidenceOf(ctx, responses, node, state.kind === 'one-process' ? state.nodes : []);
   switch (state.kind) {

@@ -1,4 +1,4 @@
-import { lockMeaning } from '../../contracts/dashboard.js';
+import { classifyFailedLogin } from '../../contracts/dashboard.js';
 import { digest } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -53,7 +53,7 @@ interface Reply {
 function* tryLogin(request: HttpRequest): Judging<Reply> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return { meaning: 'unseen', origin: undefined };
-  const { meaning, origin } = lockMeaning(response.value.view, response.value.http.headers['location']);
+  const { meaning, origin } = classifyFailedLogin(response.value.view, response.value.http.headers['location']);
   return { meaning: meaning === 'unknown' ? 'unseen' : meaning, origin };
 }
 

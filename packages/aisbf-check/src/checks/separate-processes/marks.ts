@@ -7,7 +7,7 @@ import { attempt, type Judging, together } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { nodesSharingProcesses } from './overlap.js';
-import { CONNECTIONS, distinctOrders, orderRequests, readOrders } from './workers.js';
+import { CONNECTIONS, distinctMethodOrders, methodOrderRequests, readMethodOrders } from './workers.js';
 
 /** The fingerprint ("mark") of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
 export type ProcessMark =
@@ -26,7 +26,7 @@ const addressRequest = (ctx: CheckContext, node: string): HttpRequest =>
 
 /** Builds all requests from which a node's mark is read. */
 export const markRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
-  ...orderRequests(ctx, node, CONNECTIONS.most),
+  ...methodOrderRequests(ctx, node, CONNECTIONS.most),
   addressRequest(ctx, node),
 ];
 
@@ -37,7 +37,7 @@ function* addressOf(request: HttpRequest): Judging<URL | undefined> {
 
 /** Returns the distinct orders of each node. Workers are usually set for the whole cluster, so if one node has several, all get more connections. */
 function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, readonly string[]>> {
-  const readAll = (connections: number) => together(nodes.map((node) => distinctOrders(ctx, node, connections)));
+  const readAll = (connections: number) => together(nodes.map((node) => distinctMethodOrders(ctx, node, connections)));
   const usual = yield* readAll(CONNECTIONS.usual);
   const hasWorkers = usual.some(({ length }) => length > 1) || nodes.some((node) => declaresSeveralWorkers(ctx.cluster, node));
   const orders = hasWorkers ? yield* readAll(CONNECTIONS.most) : usual;
@@ -46,7 +46,7 @@ function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging
 
 /** Reads the marks of all nodes. If two nodes list the same order, the addresses that the nodes report for themselves are compared too. */
 export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, ProcessMark>> {
-  const firstOrders = yield* together(nodes.map((node) => readOrders(ctx, node, CONNECTIONS.first)));
+  const firstOrders = yield* together(nodes.map((node) => readMethodOrders(ctx, node, CONNECTIONS.first)));
   const listingNodes = nodes.filter((_, index) => firstOrders[index]?.every(({ methods }) => methods !== undefined));
   const orders = yield* readOrdersByNode(ctx, listingNodes);
   // A node's signature is the list of all orders that it showed.

@@ -2,8 +2,8 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { declaresSeveralWorkers } from '../core/choices.js';
 import type { Judging, Responses } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
-import { shared } from '../core/shared.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import type { Separation } from './kind.js';
 import { loginEvidence, maxLoginsPerNode, proveByLogins } from './logins.js';
 import { markRequests, type ProcessMark, readMarks } from './marks.js';
@@ -25,7 +25,7 @@ function canCountLogins(ctx: CheckContext, node: string, mark: ProcessMark | und
 }
 
 /** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
-export const separations = shared(
+export const identifyNodeProcesses = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, Separation>> {
@@ -36,7 +36,7 @@ export const separations = shared(
     const isAnyMarkHidden = [...marks.values()].some((mark) => mark.kind === 'unseen' && mark.hidden);
     const ambiguous = nodes.filter((node) => isAnyMarkHidden || marks.get(node)?.kind === 'alike');
     const suspects = ambiguous.filter((node) => canCountLogins(ctx, node, marks.get(node)));
-    if (suspects.length === 0 || !allowed(ctx, 'mutates')) return fromMarks;
+    if (suspects.length === 0 || !isEffectAllowed(ctx, 'mutates')) return fromMarks;
     const fromLogins = yield* proveByLogins(ctx, suspects);
     return new Map(
       [...fromMarks].map(([node, fromMark]) => {
@@ -67,4 +67,4 @@ const ANY_NODE = '';
 
 /** Returns the maximum number of requests to one node. */
 export const maxRequestsPerNode = (ctx: CheckContext): number =>
-  markRequests(ctx, ANY_NODE).length + (allowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);
+  markRequests(ctx, ANY_NODE).length + (isEffectAllowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);

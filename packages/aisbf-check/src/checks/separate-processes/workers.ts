@@ -22,7 +22,7 @@ export const CONNECTIONS = {
  * Builds one request per connection that makes the node list its methods. The node rejects these requests, and brute-force protection may
  * count the rejections, so most of them are sent after the run's chats.
  */
-export const orderRequests = (ctx: CheckContext, node: string, connections: number): readonly HttpRequest[] =>
+export const methodOrderRequests = (ctx: CheckContext, node: string, connections: number): readonly HttpRequest[] =>
   Array.from({ length: connections }, (_, index) => {
     const request = methodsRequest(ctx, node, index + 1);
     return index < CONNECTIONS.first ? request : { ...request, afterChats: true, isOptional: true };
@@ -41,16 +41,16 @@ function* readOrder(request: HttpRequest): Judging<Order> {
   return { responded: true, methods: methodOrder(response.value.view, response.value.http.headers['allow']) };
 }
 
-export const readOrders = (ctx: CheckContext, node: string, connections: number): Judging<readonly Order[]> =>
-  together(orderRequests(ctx, node, connections).map(readOrder));
+export const readMethodOrders = (ctx: CheckContext, node: string, connections: number): Judging<readonly Order[]> =>
+  together(methodOrderRequests(ctx, node, connections).map(readOrder));
 
 /** Returns the distinct orders that a node shows on that many connections, sorted. Each order belongs to a different process. */
-export function* distinctOrders(ctx: CheckContext, node: string, connections: number): Judging<readonly string[]> {
-  const orders = yield* readOrders(ctx, node, connections);
+export function* distinctMethodOrders(ctx: CheckContext, node: string, connections: number): Judging<readonly string[]> {
+  const orders = yield* readMethodOrders(ctx, node, connections);
   return [...new Set(orders.flatMap(({ methods }) => methods ?? []))].toSorted();
 }
 
 /** Whether several processes serve a node's address, as declared or as observed. They do not share their in-memory state. */
 export function* hasSeveralWorkers(ctx: CheckContext, node: string): Judging<boolean> {
-  return declaresSeveralWorkers(ctx.cluster, node) || (yield* distinctOrders(ctx, node, CONNECTIONS.most)).length > 1;
+  return declaresSeveralWorkers(ctx.cluster, node) || (yield* distinctMethodOrders(ctx, node, CONNECTIONS.most)).length > 1;
 }

@@ -1,15 +1,15 @@
 import { type Check, type CheckContext, type Cost, defineCheck } from '../core/check.js';
 import { isResponseCacheInMysql } from '../core/choices.js';
-import { chats } from '../core/cost-parts.js';
-import { noneDeclared } from '../core/declare.js';
-import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
+import { costOfChats } from '../core/cost-parts.js';
+import { missingSettingReason } from '../core/declare.js';
+import { globalIdentities, isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
 import { judgeReadAndWriter } from './faulty-node.js';
 import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';
 import { judgeCacheWrite } from './write.js';
-import { MAX_WRITERS, writersOf } from './writers.js';
+import { cacheWritingChats, MAX_WRITERS } from './writers.js';
 
 const CHECK = 'shared-cache';
 
@@ -23,7 +23,7 @@ const LISTINGS_BEFORE_CHAT = 4;
 /** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
   // A writer is a chat that can put an entry into the cache.
-  const writers = writersOf(ctx);
+  const writers = cacheWritingChats(ctx);
   // Before a rotation is called, a direct control chat tests each of its providers: at most one for each declared route.
   const hasIndirectWriter = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider');
   const controls = hasIndirectWriter ? ctx.cluster.routes.length : 0;
@@ -41,28 +41,28 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   notApplicable({ cluster }) {
     const { redis } = cluster;
     if (isResponseCacheInMysql(cluster)) return redis === undefined ? 'the response cache is in MySQL, where it is not read' : undefined;
-    if (redis === undefined) return noneDeclared('redis');
+    if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
   // The permission `spends` allows requests that cost money. `cells` lists the test cases.
   needs: () => [['spends']],
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => partsOf(ctx).map((part) => ({ check: CHECK, node: id, part }))),
   worstCase(testCase, ctx) {
-    if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const nodes = probedNodes(ctx.cluster).length;
     const write = writeCost(ctx, nodes);
     return testCase.part === 'read' ? { requests: 1 + write.requests * nodes, completions: 1 + write.completions * nodes } : write;
   },
   worstCaseParts({ part }, ctx) {
-    if (!allowed(ctx, 'spends')) return [];
+    if (!isEffectAllowed(ctx, 'spends')) return [];
     const nodes = probedNodes(ctx.cluster).length;
     const { requests, completions } = writeCost(ctx, 1);
     const writes = { requests: requests * nodes, completions: completions * nodes, sharedAs: 'cache writes of all nodes' };
     // If only one reader misses, it also tries the entry of a third node.
-    return part === 'read' ? [writes, chats(1), chats(1, 'control of a cache miss')] : [writes];
+    return part === 'read' ? [writes, costOfChats(1), costOfChats(1, 'control of a cache miss')] : [writes];
   },
   *judge({ node = '', part }, ctx) {
-    if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
+    if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
     if (part === 'read') return yield* judgeReadAndWriter(ctx, node);
     const { verdict: writeResult } = yield* judgeCacheWrite(ctx, node);

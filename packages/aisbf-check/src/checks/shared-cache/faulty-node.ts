@@ -1,11 +1,11 @@
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import { type Judging, resultOf, together } from '../core/judging.js';
+import { type Judging, together, valueOrEarlyResult } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { withData } from '../core/results.js';
-import { byName, shared } from '../core/shared.js';
+import { nameAsKey, sharedAcrossCases } from '../core/shared.js';
 import type { SharedCacheKind } from './kind.js';
-import { allWritten, judgeRead, judgeRepetition } from './read.js';
+import { judgeCacheWriteOnAllNodes, judgeRead, judgeRepetition } from './read.js';
 
 // Finds the node that causes cache misses. One node (the writer) caches a chat, and another (the reader) repeats it and should get a hit.
 
@@ -22,7 +22,7 @@ interface Pair {
 
 const isMiss = ({ code }: Result): boolean => code === 'not-served-from-cache';
 
-const readTestOf = shared(byName, (ctx, node: string): Judging<Result> => resultOf(judgeRead(ctx, node)));
+const readTestOf = sharedAcrossCases(nameAsKey, (ctx, node: string): Judging<Result> => valueOrEarlyResult(judgeRead(ctx, node)));
 
 function* pairOf(ctx: CheckContext, reader: string): Judging<Pair> {
   const result = yield* readTestOf(ctx, reader);
@@ -31,19 +31,19 @@ function* pairOf(ctx: CheckContext, reader: string): Judging<Pair> {
 
 /** Lets the reader try a third node's entry that was served elsewhere. The missed entry cannot be reused, because the miss replaced it. */
 function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits: readonly Pair[]): Judging<Attribution | undefined> {
-  const written = yield* allWritten(ctx, undefined);
+  const written = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
   const third = hits.find((hit) => ![reader, writer].includes(hit.writer))?.writer;
   if (third === undefined) return undefined;
   const entry = written.get(third)?.entry;
   // A reader that also writes to the wrong place is already reported by its write test.
   if (entry === undefined || written.get(reader)?.entry === undefined) return undefined;
-  const retry: Result = yield* resultOf(judgeRepetition(ctx, reader, third, entry));
+  const retry: Result = yield* valueOrEarlyResult(judgeRepetition(ctx, reader, third, entry));
   if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${third} that another node serves` };
   return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${third}` } : undefined;
 }
 
 /** Finds the one node that explains all cache misses, or returns undefined if there is no such node. */
-const findFaultyNode = shared(
+const findFaultyNode = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<Attribution | undefined> {

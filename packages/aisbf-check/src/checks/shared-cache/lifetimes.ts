@@ -3,7 +3,7 @@ import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, type Responses } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, notApplicable } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import type { SharedCacheKind } from './kind.js';
 
 // Compares how long the nodes' cache entries live. The "usual" TTL is the longest one among the other nodes.
@@ -46,7 +46,7 @@ function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<strin
   return lifetimeByNode;
 }
 
-const lifetimes = shared(
+const lifetimes = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined) {

@@ -3,20 +3,20 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { fail, isUndeclared, needMissing, notApplicable, notEvaluated, pass, unknown } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { fail, isSkippedForMissingSetting, needMissing, notApplicable, notEvaluated, pass, unknown } from '../core/results.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { cacheKeyEndpoint } from '../scenarios/cache-endpoint.js';
 import { TTL_KEY_MISSING, ttlOf } from '../scenarios/cached-chat.js';
-import { chatResult, completionOf } from '../scenarios/chat-result.js';
+import { sendAndJudgeChat, sendForCompletion } from '../scenarios/chat-result.js';
 import type { SharedCacheKind } from './kind.js';
 import { type CacheWriteAttempt, type CacheWriteResult, judgeCacheWrite } from './write.js';
 
 // The read test of the shared cache: one node (the writer) has cached a chat, and another node must serve the same chat from the cache.
 
 /** Runs the write test on every node, and returns the results by node. */
-export const allWritten = shared(
+export const judgeCacheWriteOnAllNodes = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, CacheWriteResult>> {
@@ -66,11 +66,11 @@ export function* judgeRepetition(
   const group = sentinel === undefined ? {} : { sentinel };
   const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, ...group, promptOf: toNode(writer) });
   if (request === undefined) return notEvaluated('withheld', 'the chat cannot be repeated', [], { because: 'not-asked' });
-  const chat = yield* chatResult(ctx, request);
+  const chat = yield* sendAndJudgeChat(ctx, request);
   if (chat.code === 'no-answer' || chat.status === 'not-evaluated') return chat;
   const evidence = [request.key, entry.chat.key];
-  const writersCompletion = yield* completionOf(entry.chat);
-  const readersCompletion = yield* completionOf(request);
+  const writersCompletion = yield* sendForCompletion(entry.chat);
+  const readersCompletion = yield* sendForCompletion(request);
   if (writersCompletion === undefined || readersCompletion === undefined)
     return unknown('inconclusive', `the repeated chat through ${node} did not complete: ${chat.reason}`, evidence, {
       ...data,
@@ -94,7 +94,7 @@ export function* judgeRepetition(
 
 /** Judges whether a node serves a response that another node has put into the cache. */
 export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
-  const written = yield* allWritten(ctx, undefined);
+  const written = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
   const others = othersOf(ctx, node);
   for (const writer of others) {
     const entry = written.get(writer)?.entry;
@@ -103,6 +103,6 @@ export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<
   // If no other node could write because the cluster file lacks a key, the read test gets the same result.
   const results = others.flatMap((writer) => written.get(writer)?.verdict ?? []);
   const [first] = results;
-  if (first !== undefined && results.every(isUndeclared)) return first;
+  if (first !== undefined && results.every(isSkippedForMissingSetting)) return first;
   return needMissing('another writer', `no other node wrote a cache entry that ${node} could read`);
 }

@@ -3,8 +3,8 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, attempt, end, type Judging, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
-import { fail, pass, undeclared, unknown, withData, worst } from '../core/results.js';
-import { byName, shared } from '../core/shared.js';
+import { fail, pass, skippedForMissingSetting, unknown, withData, worst } from '../core/results.js';
+import { nameAsKey, sharedAcrossCases } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { toNode } from '../probes/http.js';
 import { redisRequest } from '../probes/redis.js';
@@ -12,16 +12,16 @@ import { type CachedModel, cacheKeyEndpoint, responseKey } from '../scenarios/ca
 import {
   anyPrefixScanRequest,
   type CachedChat,
-  cachedChat,
+  sendChatAndReadCache,
   TTL_KEY_MISSING,
   TTL_NO_EXPIRY,
   ttlOf,
   whyNoTtl,
 } from '../scenarios/cached-chat.js';
-import { chatResult } from '../scenarios/chat-result.js';
+import { sendAndJudgeChat } from '../scenarios/chat-result.js';
 import { queryRedis } from '../scenarios/redis.js';
 import type { SharedCacheKind } from './kind.js';
-import { writersOf } from './writers.js';
+import { cacheWritingChats } from './writers.js';
 
 // The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
 // - A "writer" is an identity and a model, taken from a declared route, whose chat should write such an entry.
@@ -42,7 +42,7 @@ function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, wr
   const to = toNode(node);
   const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
   const key = responseKey(ctx, redis, { to, ...writer }, endpoint);
-  return { writer, endpoint, key, ...(yield* cachedChat(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
+  return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
 
 /** Whether the chat completed, even if it was another check that sent it. */
@@ -50,7 +50,7 @@ function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judgin
   // If the bracket has no response, wait until all other test cases are idle (`afterAll`), and see whether one of them sent the same chat.
   // `chat.key` identifies the request in the run. It is not a Redis key.
   const wasSent = outcome.kind === 'answered' || (yield* afterAll()).get(chat.key) !== undefined;
-  return wasSent && (yield* chatResult(ctx, chat)).status === 'pass';
+  return wasSent && (yield* sendAndJudgeChat(ctx, chat)).status === 'pass';
 }
 
 /** Tries the writers in order. Returns the first chat that completes, or else the last one sent. Ends the test case if none can be sent. */
@@ -61,7 +61,7 @@ function* firstToComplete(
   writers: readonly CachedModel[],
 ): Judging<CacheWriteAttempt> {
   let lastAttempt: CacheWriteAttempt | undefined;
-  let whyNoneSent: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
+  let whyNoneSent: ProbeResult = skippedForMissingSetting('routes', 'no declared route leads to a completion that could be cached');
   for (const writer of writers) {
     const tried = yield* attempt(sendWriterChat(ctx, redis, node, writer));
     if (tried.kind === 'ended') {
@@ -145,7 +145,7 @@ function* judgeEntry(
   const { bracket, chat, outcome } = attempted;
   const noResponse = withoutResponse(bracket, outcome);
   if (noResponse !== undefined) return noResponse;
-  const completion = yield* chatResult(ctx, chat);
+  const completion = yield* sendAndJudgeChat(ctx, chat);
   if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
   const evidence = [bracket.key, chat.key];
   if (completion.status !== 'pass')
@@ -174,7 +174,7 @@ interface FirstWrite extends CacheWriteResult {
 /** Runs the write test on a node, with the first of the writers whose chat completes. */
 function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
   const { redis } = ctx.cluster;
-  if (redis === undefined) end(undeclared('redis', 'no Redis is declared'));
+  if (redis === undefined) end(skippedForMissingSetting('redis', 'no Redis is declared'));
   const entry = yield* firstToComplete(ctx, redis, node, writers);
   const verdict = yield* judgeEntry(ctx, redis, node, entry);
   const untried = writers.slice(writers.indexOf(entry.writer) + 1);
@@ -187,14 +187,14 @@ function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedMode
   return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
 }
 
-const firstWriteBy = shared(byName, (ctx, node: string) => tryWrite(ctx, node, writersOf(ctx)));
+const firstWriteBy = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWrite(ctx, node, cacheWritingChats(ctx)));
 
 /** The codes of a write that left an entry somewhere in the declared Redis. */
 const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'key-elsewhere', 'ttl-missing', 'ttl-too-long'];
 
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
-const isFirstWriteOfAnyNodeInRedis = shared(
+const isFirstWriteOfAnyNodeInRedis = sharedAcrossCases(
   // `sharedAcrossCases` memoizes by this string. It is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
@@ -206,7 +206,7 @@ const isFirstWriteOfAnyNodeInRedis = shared(
  * Sends a chat through a node, and judges the entry that it left in the declared Redis. A route can have `enable_response_cache: false`, so
  * if the first route leaves no entry on any node, the other routes decide.
  */
-export const judgeCacheWrite = shared(byName, function* (ctx, node: string): Judging<CacheWriteResult> {
+export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<CacheWriteResult> {
   const first = yield* firstWriteBy(ctx, node);
   if (first.verdict.code !== 'key-nowhere' || (yield* isFirstWriteOfAnyNodeInRedis(ctx, undefined))) return first;
   const others = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));

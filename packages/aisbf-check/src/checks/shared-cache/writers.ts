@@ -1,8 +1,8 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { CheckContext } from '../core/check.js';
-import { completingRoutes, identityOf } from '../core/nodes.js';
-import { harmKind } from '../probes/chat.js';
+import { identityOf, routesExpectedToSucceed } from '../core/nodes.js';
+import { providerRoutingKind } from '../probes/chat.js';
 import type { CachedModel } from '../scenarios/cache-endpoint.js';
 
 /** The maximum number of routes to try on a node before its cache test is inconclusive. */
@@ -12,13 +12,13 @@ export const MAX_WRITERS = 3;
 function kindRank(model: ModelRef): number {
   if (model.kind === 'provider') return 0;
   if (model.kind === 'user-provider') return 1;
-  const isRotation = harmKind(model) === 'rotation';
+  const isRotation = providerRoutingKind(model) === 'rotation';
   return isRotation ? 2 : 3;
 }
 
 /** Returns the chats ("writers") that can put an entry into the response cache: one identity for each declared route, direct routes first. */
-export function writersOf(ctx: CheckContext): readonly CachedModel[] {
-  const writers = completingRoutes(ctx.cluster).flatMap((route) => {
+export function cacheWritingChats(ctx: CheckContext): readonly CachedModel[] {
+  const writers = routesExpectedToSucceed(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined) return [];
     const identities = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []);

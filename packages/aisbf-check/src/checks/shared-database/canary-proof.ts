@@ -4,7 +4,7 @@ import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { canaryRow, countOf, rowVanished } from '../scenarios/canary-row.js';
+import { canaryVanishedResult, insertAndTryCanaryRow, sqlCountOf } from '../scenarios/canary-row.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 import { isDeactivated } from '../scenarios/token-owner.js';
 import type { SharedDatabaseKind } from './kind.js';
@@ -14,7 +14,7 @@ import type { SharedDatabaseKind } from './kind.js';
  * permission or the test user for that is missing. In the data of a result, `rung: 'mutates'` records that this test decided.
  */
 export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
-  const canary = yield* canaryRow(ctx, undefined);
+  const canary = yield* insertAndTryCanaryRow(ctx, undefined);
   // A `withheld` probe was never sent.
   if (canary === undefined || canary.observation.outcome.kind === 'withheld') return undefined;
   // The bracket is one compound probe: it inserts and counts the row (`before`), sends the token to each node (`stimuli`), and deletes the row.
@@ -23,7 +23,7 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   if (noResponse !== undefined) return noResponse;
   if (observation.outcome.kind !== 'answered' || observation.outcome.answer.kind !== 'bracket') return undefined;
   const { before, problems, removed: deletedRows } = observation.outcome.answer;
-  if (countOf(before[0]) !== 1) {
+  if (sqlCountOf(before[0]) !== 1) {
     const reason = `no canary row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
     return unknown('query-failed', reason, [bracket.key], { rung: 'mutates', problems });
   }
@@ -39,7 +39,7 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   if (refusal === 'user-token-on-global-path')
     return pass(`${node} knows the canary row in the declared database`, evidence, { rung: 'mutates' });
   if (refusal === 'unknown-token') {
-    if (deletedRows === 0) return rowVanished(bracket.key);
+    if (deletedRows === 0) return canaryVanishedResult(bracket.key);
     if (yield* isDeactivated(canary.identity)) return undefined;
     return fail('row-not-seen', `${node} does not know the canary row in the declared database`, evidence, { rung: 'mutates', status });
   }

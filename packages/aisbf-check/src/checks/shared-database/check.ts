@@ -2,22 +2,22 @@ import type { Effect } from '../../model/effect.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
-import { reads } from '../core/cost-parts.js';
-import { noneDeclared } from '../core/declare.js';
+import { costOfReads } from '../core/cost-parts.js';
+import { missingSettingReason } from '../core/declare.js';
 import { type Attempt, attempt, type Judging } from '../core/judging.js';
-import { allowed, probedNodes, userIdentities, writableUsers } from '../core/nodes.js';
-import { fail, needMissing, notApplicable, undeclared, withData } from '../core/results.js';
-import { mayInsert, missingForCanary } from '../scenarios/canary-row.js';
+import { isEffectAllowed, probedNodes, userIdentities, writableUsers } from '../core/nodes.js';
+import { fail, needMissing, notApplicable, skippedForMissingSetting, withData } from '../core/results.js';
+import { mayInsertCanary, settingMissingForCanary } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { usageProbe } from '../scenarios/usage-probe.js';
-import { completionRoute } from '../scenarios/usage-rows.js';
+import { chatThatWritesUsage } from '../scenarios/usage-rows.js';
 import { proveByCanaryRow } from './canary-proof.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { knowsActiveToken } from './known-token.js';
 import { maxLateRowRequests, proveByLateRow } from './late-row.js';
 import { judgeSchema } from './schema.js';
 import { proveByUsageRow } from './usage-proof.js';
-import { judgeVisible } from './visible.js';
+import { judgeVisibleSchemas } from './visible.js';
 
 // Checks that every node uses the MySQL database of the cluster file. The proof is a canary row (a token that this run inserts, which needs
 // the permission `mutates`) or the usage row that a chat writes (which needs the permission `spends`).
@@ -26,8 +26,8 @@ const CHECK = 'shared-database';
 
 /** Returns the permissions that would each allow a proof with this cluster file. Reading alone cannot tell a database from its copy. */
 const provingEffects = (ctx: CheckContext): readonly Effect[] => [
-  ...(missingForCanary(ctx) === undefined ? ['mutates' as const] : []),
-  ...(completionRoute(ctx) === undefined ? [] : ['spends' as const]),
+  ...(settingMissingForCanary(ctx) === undefined ? ['mutates' as const] : []),
+  ...(chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
 /** Returns the failure of the read-only test, if any. That test finds out whether the node knows an existing token. */
@@ -42,11 +42,11 @@ function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestR
 /** Returns the result when no proof was possible, and names the permission or key that would allow one. */
 function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
   const effects = provingEffects(ctx);
-  const missing = missingForCanary(ctx);
+  const missing = settingMissingForCanary(ctx);
   if (effects.length === 0 && missing !== undefined)
-    return undeclared(missing, `reading alone cannot prove that ${node} uses the declared database`);
+    return skippedForMissingSetting(missing, `reading alone cannot prove that ${node} uses the declared database`);
   const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
-  const notAllowed = effects.filter((effect) => !allowed(ctx, effect));
+  const notAllowed = effects.filter((effect) => !isEffectAllowed(ctx, effect));
   return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow: notAllowed.join(' or ') });
 }
 
@@ -92,7 +92,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   layer: 'database',
   severity: 'error',
   version: 2,
-  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
   needs(ctx): readonly (readonly Effect[])[] {
     const effectSets = provingEffects(ctx).map((effect) => [effect]);
     // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
@@ -115,20 +115,22 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     const usageChats = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
     // A usage chat takes 3 requests: a count of the rows, the chat, and another count.
     return {
-      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0) + usageChats * 3,
+      requests:
+        users + 1 + (mayInsertCanary(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0) + usageChats * 3,
       completions: usageChats,
     };
   },
   worstCaseParts(testCase, ctx) {
     const { requests, completions } = sharedDatabase.worstCase(testCase, ctx);
     // All test cases share one canary row, which every node is probed for.
-    const canaryProbes = testCase.node !== undefined && mayInsert(ctx) ? writableUsers(ctx).length * probedNodes(ctx.cluster).length : 0;
+    const canaryProbes =
+      testCase.node !== undefined && mayInsertCanary(ctx) ? writableUsers(ctx).length * probedNodes(ctx.cluster).length : 0;
     return canaryProbes === 0
       ? [{ requests, completions }]
-      : [{ requests: requests - canaryProbes, completions }, reads(canaryProbes, 'canary row')];
+      : [{ requests: requests - canaryProbes, completions }, costOfReads(canaryProbes, 'canary row')];
   },
   *judge({ node, part }, ctx) {
     if (node !== undefined) return yield* judgeNode(ctx, node);
-    return part === 'visible' ? yield* judgeVisible(ctx) : yield* judgeSchema(ctx);
+    return part === 'visible' ? yield* judgeVisibleSchemas(ctx) : yield* judgeSchema(ctx);
   },
 });

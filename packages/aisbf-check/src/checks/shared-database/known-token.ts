@@ -3,12 +3,12 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observeAll } from '../core/judging.js';
 import { userIdentities } from '../core/nodes.js';
-import { fail, needMissing, undeclared, unknown } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { fail, needMissing, skippedForMissingSetting, unknown } from '../core/results.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { asIdentity, tokenProbe, toNode } from '../probes/http.js';
 import { sqlRequest } from '../probes/sql.js';
-import { countOf } from '../scenarios/canary-row.js';
+import { sqlCountOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
@@ -26,18 +26,19 @@ export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRe
 }
 
 /** Returns the first user identity whose token is active in the declared database. Ends the test case if there is none. */
-const activeIdentity = shared(
+const activeIdentity = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<Reading<Identity>> {
     const users = userIdentities(ctx.cluster);
-    if (users.length === 0) end(undeclared('user', 'no user identity is declared, and only user tokens are stored in the database'));
+    if (users.length === 0)
+      end(skippedForMissingSetting('user', 'no user identity is declared, and only user tokens are stored in the database'));
     const observations = yield* observeAll(users.map((identity) => activeTokenRequest(ctx, identity)));
     for (const [index, { question: request, outcome }] of observations.entries()) {
       const result = withoutResponse(request, outcome);
       if (result?.code === 'store-unreachable' || result?.code === 'store-access') end(result);
       const user = users[index];
-      const isActive = (countOf(outcome) ?? 0) > 0;
+      const isActive = (sqlCountOf(outcome) ?? 0) > 0;
       if (user !== undefined && isActive) return { value: user, evidence: [request.key] };
     }
     return end(needMissing('a user identity that the database holds', 'no declared user token is an active row of the declared database'));

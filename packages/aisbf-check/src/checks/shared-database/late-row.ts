@@ -4,7 +4,7 @@ import { type Judging, observe } from '../core/judging.js';
 import { pass } from '../core/results.js';
 import { maxPollsWithin } from '../core/retries.js';
 import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/convergence.js';
-import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-lifecycle.js';
+import { type ChangeName, changeNames, changeTokenAndPollNodes } from '../scenarios/token-lifecycle.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** Returns the changes to make to a test token. If the check `revocation` may run, its changes are reused, so that nothing more is sent. */
@@ -19,7 +19,7 @@ export const maxLateRowRequests = (ctx: CheckContext): number => changesFor(ctx)
  */
 export function* proveByLateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   // This probe inserts a token and polls every node until the node knows it.
-  const pollingProbe = yield* watchedToken(ctx, changesFor(ctx));
+  const pollingProbe = yield* changeTokenAndPollNodes(ctx, changesFor(ctx));
   if (pollingProbe === undefined) return undefined;
   const { outcome } = yield* observe(pollingProbe);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;

@@ -3,7 +3,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { fail, pass, unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
-import { chatResult } from '../scenarios/chat-result.js';
+import { sendAndJudgeChat } from '../scenarios/chat-result.js';
 import { usageProbe, usageRowsAdded } from '../scenarios/usage-probe.js';
 import type { SharedDatabaseKind } from './kind.js';
 
@@ -17,7 +17,7 @@ export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestR
   const noResponse = withoutResponse(bracket, outcome);
   if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const completion = yield* chatResult(ctx, chat);
+  const completion = yield* sendAndJudgeChat(ctx, chat);
   const evidence = [chat.key, bracket.key];
   if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
   if (completion.status !== 'pass')

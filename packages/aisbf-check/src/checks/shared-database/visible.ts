@@ -8,7 +8,7 @@ import { sqlRequest } from '../probes/sql.js';
 import type { SharedDatabaseKind } from './kind.js';
 
 /** Builds the query for the AISBF schemas that the nodes' MySQL account can see. A schema is AISBF's if it has the table `markTable`. */
-export const visibleRequest = (ctx: CheckContext): SqlRequest =>
+export const visibleSchemasRequest = (ctx: CheckContext): SqlRequest =>
   sqlRequest({
     title: "AISBF schemas that the nodes' account may see",
     sql: 'SELECT DISTINCT table_schema AS s FROM information_schema.tables WHERE table_name = ?',
@@ -20,8 +20,8 @@ export const visibleRequest = (ctx: CheckContext): SqlRequest =>
  * Judges whether the nodes' account sees exactly one AISBF schema. Nodes look for their tables in every visible schema, and a node that finds
  * two falls back to a local SQLite file at its next start.
  */
-export function* judgeVisible(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
-  const { question: request, outcome } = yield* observe(visibleRequest(ctx));
+export function* judgeVisibleSchemas(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
+  const { question: request, outcome } = yield* observe(visibleSchemasRequest(ctx));
   const evidence = [request.key];
   const noResponseResult = withoutResponse(request, outcome);
   if (noResponseResult !== undefined) return noResponseResult;

@@ -9,7 +9,7 @@ import type { SpecTest } from '../../specs/step-call.js';
 import { testCasesOf } from '../../specs/targets.js';
 import { type Check, type CheckContext, type CostPart, defineCheck } from '../core/check.js';
 import { costCounter } from '../core/cost-parts.js';
-import { noneDeclared } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { notEvaluated } from '../core/results.js';
 import { destinationOf } from '../scenarios/route-chat.js';
 
@@ -43,7 +43,7 @@ export const specs: Check<SpecResultKind> = defineCheck({
   layer: 'route',
   severity: 'error',
   version: 1,
-  notApplicable: ({ cluster }) => ((cluster.specs ?? []).length === 0 ? noneDeclared('specs') : undefined),
+  notApplicable: ({ cluster }) => ((cluster.specs ?? []).length === 0 ? missingSettingReason('specs') : undefined),
   // `needs` lists alternative sets of permissions. A single empty set means that the check as a whole needs none.
   // A spec that lacks a permission says so in its own result.
   needs: () => [[]],

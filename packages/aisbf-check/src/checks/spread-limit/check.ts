@@ -1,6 +1,6 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { noneDeclared } from '../core/declare.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { missingSettingReason } from '../core/declare.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { notEvaluated, spendsNotAllowed } from '../core/results.js';
 import { CONNECTIONS } from '../separate-processes/workers.js';
 import { judgeLimit } from './judge-limit.js';
@@ -17,7 +17,7 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable({ cluster }) {
-    if (cluster.rateLimit === undefined) return noneDeclared('rateLimit');
+    if (cluster.rateLimit === undefined) return missingSettingReason('rateLimit');
     return probedNodes(cluster).length < 2 ? 'with one node both ways of counting are the same' : undefined;
   },
   // The test uses up the limit, so it needs the permission `spends`.
@@ -35,6 +35,6 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   *judge(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return notEvaluated('not-declared', 'no rateLimit is declared');
-    return allowed(ctx, 'spends') ? yield* judgeLimit(ctx, rateLimit) : spendsNotAllowed('testing a rate limit uses it up');
+    return isEffectAllowed(ctx, 'spends') ? yield* judgeLimit(ctx, rateLimit) : spendsNotAllowed('testing a rate limit uses it up');
   },
 });

@@ -1,8 +1,8 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { declarationHint } from '../core/declare.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { readsBeforeChat, withSharedReads } from '../scenarios/chat-cases.js';
+import { readCountBeforeChat, splitOffSharedReadCost } from '../scenarios/chat-cases.js';
 import { judgeStreams } from './judge-streams.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
@@ -33,7 +33,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
     return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
   },
   worstCase(testCase, ctx) {
-    if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
     const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
     const isThroughBalancer = testCase.node === undefined;
@@ -43,10 +43,10 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const chatsPerNode = 1 + directChats;
     const furtherStreams = isThroughBalancer ? MAX_TRIES : MAX_TRIES - 1;
     const completions = chatsPerNode * nodes + furtherStreams;
-    return { requests: completions + probedNodes(ctx.cluster).length * readsBeforeChat(ctx), completions };
+    return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
   },
-  worstCaseParts: (testCase, ctx) => withSharedReads(streaming.worstCase(testCase, ctx), testCase, ctx),
+  worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(streaming.worstCase(testCase, ctx), testCase, ctx),
   *judge(testCase, ctx) {
-    return allowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
+    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
   },
 });

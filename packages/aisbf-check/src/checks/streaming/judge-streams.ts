@@ -7,19 +7,27 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, attempt, type Judging, observeAll, together } from '../core/judging.js';
-import { globalIdentities, nodesBehind, probedNodes } from '../core/nodes.js';
-import { fail, isUndeclared, needMissing, notApplicable, undeclared, unknown, withData } from '../core/results.js';
-import { shared } from '../core/shared.js';
-import { withoutSending } from '../core/without-sending.js';
+import { globalIdentities, nodesReachedThrough, probedNodes } from '../core/nodes.js';
+import {
+  fail,
+  isSkippedForMissingSetting,
+  needMissing,
+  notApplicable,
+  skippedForMissingSetting,
+  unknown,
+  withData,
+} from '../core/results.js';
+import { sharedAcrossCases } from '../core/shared.js';
+import { fromExistingResponses } from '../core/without-sending.js';
 import { toNode } from '../probes/http.js';
 import type { ChatData, ChatKind } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { chatFactors, destinationOf, routeChat, type Subject, subjectOf } from '../scenarios/route-chat.js';
+import { chatFactors, destinationOf, judgeRouteChat, type RouteAndChat, routeAndChatOf } from '../scenarios/route-chat.js';
 import { tryChat } from '../scenarios/send-chat.js';
 import { whyNoStream } from '../scenarios/streamable.js';
 import { judgeTiming } from './judge-timing.js';
 import type { StreamingKind } from './kind.js';
-import { asStream, balancerStreams, nodeStreams, spreadsOn } from './streams.js';
+import { asStream, longestSpreadByNode, streamThroughBalancer, streamThroughNode } from './streams.js';
 import type { StreamTiming } from './timing.js';
 
 // Evaluates one test case of the check `streaming`. Its `RouteAndChat` is a route with the chat that calls it. A test case without a node goes
@@ -33,7 +41,7 @@ const STREAM_FAILURES: readonly string[] = ['garbage', 'upstream-failed', 'no-an
 const GENERAL_ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
 
 /** Whether any request of the run that is not a stream got a 5xx from a node or a proxy. */
-const doOtherRequestsFail = shared(
+const doOtherRequestsFail = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (_ctx, _: undefined): Judging<boolean> {
@@ -50,15 +58,15 @@ const declaresStreaming = (ctx: CheckContext, { route }: TestCase): boolean =>
 
 /** Turns a result into "not evaluated" for lack of `need`. A result about a key that the cluster file lacks stays, as it says what to add. */
 const asMissingNeed = (result: Result, need: string): Result =>
-  isUndeclared(result) ? result : needMissing(need, result.reason, result.evidence);
+  isSkippedForMissingSetting(result) ? result : needMissing(need, result.reason, result.evidence);
 
 /** A route whose plain chat takes longer is streamed only if it declares streaming: each of up to 3 streams would take as long again. */
 const MAX_UNDECLARED_CHAT_MS = 10_000;
 
 /** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
-function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Subject): Judging<Result | undefined> {
+function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
   if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
-    return undeclared('global', 'no global identity is declared');
+    return skippedForMissingSetting('global', 'no global identity is declared');
   const risk = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
   if (risk.kind === 'ended') return asMissingNeed(risk.verdict, "a node's list of providers");
   if (declaresStreaming(ctx, testCase)) return risk.value;
@@ -70,7 +78,7 @@ function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }:
 
 /** Returns the slowest completed non-streaming chat of a direct route. That chat must precede the stream anyway. */
 function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
-  const nodes = nodesBehind(ctx, destinationOf(testCase));
+  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
   const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
   const attempts = sent.filter((outcome) => outcome.kind === 'value').map(({ value }) => value);
   const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question: request }) => request);
@@ -86,11 +94,11 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
   if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
     if (testCase.node !== undefined) return result;
     // The balancer fails only if the same stream completed on every node. `longestSpreadByNode` has an entry for each node where it did.
-    const completing = yield* spreadsOn(ctx, chat);
+    const completing = yield* longestSpreadByNode(ctx, chat);
     if (completing.size === probedNodes(ctx.cluster).length) return result;
   }
-  const { verdict: matrix } = yield* withoutSending(ctx, (readOnlyCtx) => routeChat(readOnlyCtx, testCase));
-  if (isUndeclared(matrix)) return matrix;
+  const { verdict: matrix } = yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase));
+  if (isSkippedForMissingSetting(matrix)) return matrix;
   return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
 }
 
@@ -106,12 +114,12 @@ function defectOf({ question: request, http }: StreamTiming): Result | undefined
 /** The providers behind a route, as far as they are known. */
 type ProviderData = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
 
-function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, providerData: ProviderData): Judging<Result> {
+function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: RouteAndChat, providerData: ProviderData): Judging<Result> {
   const skipped = yield* whyNotStreamed(ctx, testCase, subject);
   if (skipped !== undefined) return withData(skipped, providerData);
   const chat = asStream(subject);
   const streams = yield* attempt(
-    testCase.node === undefined ? balancerStreams(ctx, chat) : nodeStreams(ctx, { node: testCase.node, chat }),
+    testCase.node === undefined ? streamThroughBalancer(ctx, chat) : streamThroughNode(ctx, { node: testCase.node, chat }),
   );
   if (streams.kind === 'ended') return withData(asMissingNeed(streams.verdict, 'a way to ask for a stream'), providerData);
   const { done, failed } = streams.value;
@@ -128,7 +136,7 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, pro
 
 /** Judges the streams of one route, as one identity, through one node or the balancer. */
 export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
-  const subject = subjectOf(ctx, testCase);
+  const subject = routeAndChatOf(ctx, testCase);
   if (subject === undefined) return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
   const factors = yield* chatFactors(ctx, testCase, subject);
   const { provider, candidates } = factors;

@@ -4,17 +4,17 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { fail, notApplicable, pass, unknown } from '../core/results.js';
-import { withoutSending } from '../core/without-sending.js';
+import { fromExistingResponses } from '../core/without-sending.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { subjectOf } from '../scenarios/route-chat.js';
+import { routeAndChatOf } from '../scenarios/route-chat.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
-import { asStream, balancerStreams, spreadsOn, steadySpreadsOn } from './streams.js';
+import { asStream, longestSpreadByNode, shortestSpreadByNode, streamThroughBalancer } from './streams.js';
 import {
+  arrivedGradually,
   type Comparison,
   compareBalancer,
   compareNode,
-  isSpread,
   longestSpreadMs,
   MIN_UNBUFFERED_SPREAD_MS,
   type StreamTiming,
@@ -27,7 +27,7 @@ const compare = ({ node }: TestCase, spreads: ReadonlyMap<string, number>, done:
   node === undefined ? compareBalancer(spreads, done) : compareNode(node, spreads, done);
 
 function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, done: readonly StreamTiming[]): Judging<Comparison> {
-  return compare(testCase, yield* spreadsOn(ctx, chat), done);
+  return compare(testCase, yield* longestSpreadByNode(ctx, chat), done);
 }
 
 /** A node is compared with at most this many other nodes. */
@@ -57,8 +57,8 @@ function* confirmComparison(
   chat: Chat,
   done: readonly StreamTiming[],
 ): Judging<ConfirmedComparison | undefined> {
-  const others = referenceNodes(testCase, yield* spreadsOn(ctx, chat), done);
-  const steady = yield* steadySpreadsOn(ctx, chat, others);
+  const others = referenceNodes(testCase, yield* longestSpreadByNode(ctx, chat), done);
+  const steady = yield* shortestSpreadByNode(ctx, chat, others);
   if (steady.size === 0) return undefined;
   const spreads = new Map([...steady].map(([node, { spreadMs }]) => [node, spreadMs]));
   return { ...compare(testCase, spreads, done), notSent: [...steady.values()].flatMap(({ notSent }) => notSent) };
@@ -66,15 +66,15 @@ function* confirmComparison(
 
 /** Returns the other routes whose streams can show whether the balancer buffers. Buffering affects all routes alike. */
 const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCase): Judging<readonly string[]> =>
-  withoutSending(ctx, function* (readOnlyCtx) {
+  fromExistingResponses(ctx, function* (readOnlyCtx) {
     const others = streamPairs(ctx).filter((pair) => pair.route !== route || pair.identity !== identity);
     const routes = yield* together(
       others.map(function* (pair): Judging<readonly string[]> {
         const testCase: TestCase = { check, ...pair, entry: 'balancer' };
-        const subject = subjectOf(readOnlyCtx, testCase);
+        const subject = routeAndChatOf(readOnlyCtx, testCase);
         if (subject === undefined) return [];
         const chat = asStream(subject);
-        const streams = yield* attempt(balancerStreams(readOnlyCtx, chat));
+        const streams = yield* attempt(streamThroughBalancer(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
         const { elsewhereMs } = yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done);
         return elsewhereMs === undefined ? [] : [pair.route];
@@ -117,7 +117,7 @@ export function* judgeTiming(
     const reason = `all chunks arrive within ${spreadMs} ms in ${done.length} streams, but over ${elsewhereMs} ms ${where}`;
     return fail('buffered', reason, evidence, data);
   }
-  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !done.some(isSpread);
+  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !done.some(arrivedGradually);
   if (isBalancerUndecided) {
     const others = yield* conclusiveRoutes(ctx, testCase);
     if (others.length > 0)

@@ -4,15 +4,15 @@ import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
-import { shared } from '../core/shared.js';
-import { withoutSending } from '../core/without-sending.js';
+import { sharedAcrossCases } from '../core/shared.js';
+import { fromExistingResponses } from '../core/without-sending.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
-import { type ChatKind, chatResult } from '../scenarios/chat-result.js';
+import { type ChatKind, sendAndJudgeChat } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import type { Subject } from '../scenarios/route-chat.js';
+import type { RouteAndChat } from '../scenarios/route-chat.js';
 import { sendThroughBalancer, tryChat } from '../scenarios/send-chat.js';
-import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type StreamTiming, timesOf } from './timing.js';
+import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type StreamTiming, streamTimingOf } from './timing.js';
 
 // Sends streamed chats and measures their "spread": the time from the first chunk to the last. A buffered stream has a spread near zero.
 
@@ -23,7 +23,7 @@ import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type Stream
 export const MAX_TRIES = 3;
 
 /** Returns the chat of a route as a stream, even if the route does not declare streaming. */
-export const asStream = ({ chat }: Subject): Chat => ({ ...chat, stream: true });
+export const asStream = ({ chat }: RouteAndChat): Chat => ({ ...chat, stream: true });
 
 /** The streams of one chat through one destination, each with a unique prompt. */
 export interface Streams {
@@ -46,14 +46,14 @@ function* sendStreams(
     chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, mayEndEarly: first.chat?.mayEndEarly, nth });
   let request: HttpRequest | undefined = first;
   while (request !== undefined) {
-    const result: TestResult<ChatKind> = yield* chatResult(ctx, request, {}, { status: 200, streaming: true });
+    const result: TestResult<ChatKind> = yield* sendAndJudgeChat(ctx, request, {}, { status: 200, streaming: true });
     if (result.code === 'gateway-error' && done.length === 0) {
       // A second stream shows whether a proxy rejects every stream or failed only once.
       const control = repeatedRequest('control');
       if (control !== undefined) yield* observe({ ...control, isOptional: true });
     }
     if (result.status !== 'pass') return { done, failed: result };
-    done.push(timesOf(request, (yield* answered(request)).http));
+    done.push(streamTimingOf(request, (yield* answered(request)).http));
     const shouldRepeat = done.length < MAX_TRIES && needsAnother(done);
     request = shouldRepeat ? repeatedRequest(`again ${done.length}`) : undefined;
   }
@@ -68,7 +68,7 @@ interface ThroughNode {
 }
 
 /** Streams a chat through one node, and repeats it while it looks buffered. Other nodes get nothing, as their providers are not verified. */
-export const nodeStreams = shared(
+export const streamThroughNode = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
     const to = toNode(node);
@@ -78,9 +78,9 @@ export const nodeStreams = shared(
 );
 
 /** Streams a chat through every node, and returns the longest spread of each node that completed a stream. */
-const spreads = shared(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
+const spreads = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-  const streams = yield* together(nodes.map((node) => attempt(nodeStreams(ctx, { node, chat }))));
+  const streams = yield* together(nodes.map((node) => attempt(streamThroughNode(ctx, { node, chat }))));
   return new Map(
     streams.flatMap((stream, index) => {
       const node = nodes[index];
@@ -92,8 +92,8 @@ const spreads = shared(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMa
 });
 
 /** Returns each node's longest spread from the streams that were already sent. Omits nodes without a completed stream. */
-export const spreadsOn = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
-  withoutSending(ctx, (readOnlyCtx) => spreads(readOnlyCtx, chat));
+export const longestSpreadByNode = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
+  fromExistingResponses(ctx, (readOnlyCtx) => spreads(readOnlyCtx, chat));
 
 /** The shortest spread among a node's streams. */
 export interface SteadySpread {
@@ -105,7 +105,7 @@ export interface SteadySpread {
 const wasNotSent = (result: TestResult<ChatKind> | undefined): boolean => result?.data.because === 'not-asked';
 
 /** Sends all {@link MAX_TRIES} streams to a node and returns the shortest spread. Returns undefined if one of them did not complete. */
-const steadySpread = shared(
+const steadySpread = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<SteadySpread | undefined> {
     const to = toNode(node);
@@ -122,7 +122,7 @@ const steadySpread = shared(
  * Like {@link longestSpreadByNode}, but returns the shortest spread of several streams. A brief stall of this process can stretch one stream, but
  * hardly all of them.
  */
-export function* steadySpreadsOn(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {
+export function* shortestSpreadByNode(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {
   const spreads = yield* together(nodes.map((node) => attempt(steadySpread(ctx, { node, chat }))));
   return new Map(
     spreads.flatMap((spread, index) => {
@@ -133,9 +133,9 @@ export function* steadySpreadsOn(ctx: CheckContext, chat: Chat, nodes: readonly 
 }
 
 /** Streams a chat through the balancer, after it was streamed directly from every node. */
-export const balancerStreams = shared(chatName, function* (ctx, chat: Chat): Judging<Streams> {
+export const streamThroughBalancer = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<Streams> {
   const first = yield* sendThroughBalancer(ctx, chat);
-  const direct = yield* spreadsOn(ctx, chat);
+  const direct = yield* longestSpreadByNode(ctx, chat);
   const looksBuffered = (done: readonly StreamTiming[]): boolean => compareBalancer(direct, done).isHeld;
   return yield* sendStreams(ctx, { kind: 'balancer' }, chat, first, looksBuffered);
 });

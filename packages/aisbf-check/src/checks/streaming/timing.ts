@@ -1,5 +1,5 @@
 import type { HttpResponse } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
 // Compares the "spread" of streams, which is the time between the first and the last chunk, to find out whether a proxy buffers them.
@@ -23,7 +23,7 @@ export interface StreamTiming {
   readonly maxGapMs: number;
 }
 
-export function timesOf(request: HttpRequest, http: HttpResponse): StreamTiming {
+export function streamTimingOf(request: HttpRequest, http: HttpResponse): StreamTiming {
   const { arrivalsMs = [] } = http;
   const [firstMs = 0] = arrivalsMs;
   const gaps = arrivalsMs.map((moment, index) => moment - (arrivalsMs[index - 1] ?? moment));
@@ -35,7 +35,8 @@ export function timesOf(request: HttpRequest, http: HttpResponse): StreamTiming 
 export const longestSpreadMs = (done: readonly StreamTiming[]): number => Math.max(0, ...done.map(({ spreadMs }) => spreadMs));
 
 /** Whether the chunks arrived gradually. A buffer delivers them at once, and a stall of this process shows as one long gap. */
-export const isSpread = ({ spreadMs, maxGapMs }: StreamTiming): boolean => spreadMs >= MIN_UNBUFFERED_SPREAD_MS && maxGapMs <= spreadMs / 2;
+export const arrivedGradually = ({ spreadMs, maxGapMs }: StreamTiming): boolean =>
+  spreadMs >= MIN_UNBUFFERED_SPREAD_MS && maxGapMs <= spreadMs / 2;
 
 /** The result of comparing streams with the same streams elsewhere. */
 export interface Comparison {
@@ -55,7 +56,7 @@ function shortestOf(spreads: readonly number[]): number | undefined {
  * Returns the 2 nodes with the shortest unbuffered spreads and the 2 with the longest spreads. A node is compared with the first entry that
  * is not itself, so 2 entries are enough.
  */
-const ranked = oncePer((spreads: ReadonlyMap<string, number>) => {
+const ranked = memoizePerObject((spreads: ReadonlyMap<string, number>) => {
   const ascending = [...spreads].sort(([, a], [, b]) => a - b);
   return {
     shortestUnbuffered: ascending.filter(([, spread]) => spread >= MIN_UNBUFFERED_SPREAD_MS).slice(0, 2),

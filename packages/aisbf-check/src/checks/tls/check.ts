@@ -9,7 +9,7 @@ import { judgeCertificate } from './certificate.js';
 import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
 import { handshake } from './handshake.js';
 import type { TlsKind } from './kind.js';
-import { judgeOffer } from './offer.js';
+import { judgeTlsVersion } from './offer.js';
 
 const CHECK = 'tls';
 /**
@@ -53,5 +53,5 @@ export const tls: Check<TlsKind> = defineCheck({
   // All comparisons use the same handshakes, so a plan counts those once.
   sharesCost: (testCase) => (isOffer(testCase) ? OFFER : undefined),
   worstCase: (testCase, ctx) => ({ requests: isOffer(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
-  judge: (testCase, ctx) => (isOffer(testCase) ? judgeOffer(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
+  judge: (testCase, ctx) => (isOffer(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
 });

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext } from '../core/check.js';
@@ -9,14 +9,14 @@ import { toNode } from '../probes/http.js';
 const isHttps = ({ url }: { readonly url: string }): boolean => new URL(url).protocol === 'https:';
 
 /** Returns the ids of the nodes whose URL in the cluster file is https. */
-export const httpsNodes = oncePer((cluster: Cluster): readonly string[] =>
+export const httpsNodes = memoizePerObject((cluster: Cluster): readonly string[] =>
   probedNodes(cluster)
     .filter(isHttps)
     .map(({ id }) => id),
 );
 
 /** Returns every https destination of the cluster file: nodes, the balancer, and neighbours (other environments). */
-export const httpsDestinations = oncePer(({ cluster }: CheckContext): readonly Destination[] => {
+export const httpsDestinations = memoizePerObject(({ cluster }: CheckContext): readonly Destination[] => {
   const { entry: balancer, neighbours } = cluster;
   const nodes = httpsNodes(cluster).map(toNode);
   const balancers: Destination[] = balancer !== undefined && isHttps(balancer) ? [{ kind: 'balancer' }] : [];

@@ -3,7 +3,7 @@ import type { CheckContext } from '../core/check.js';
 import { attempt, end, type Judging, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, pass, unknown } from '../core/results.js';
-import { shared } from '../core/shared.js';
+import { sharedAcrossCases } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
 import { tlsRequest } from '../probes/tls.js';
 import { httpsNodes } from './destinations.js';
@@ -27,7 +27,7 @@ function* tlsVersionOf(ctx: CheckContext, node: string): Judging<string> {
 type Group = TlsKind['data']['groups'][number];
 
 /** Groups the nodes by TLS version, largest group first. */
-const groupNodesByVersion = shared(
+const groupNodesByVersion = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly Group[]> {
@@ -46,7 +46,7 @@ const groupNodesByVersion = shared(
 );
 
 /** Judges whether a node offers the same TLS version as most nodes, so that a client can connect to whichever node the balancer picks. */
-export function* judgeOffer(ctx: CheckContext, node: string): Judging<TestResult<TlsKind>> {
+export function* judgeTlsVersion(ctx: CheckContext, node: string): Judging<TestResult<TlsKind>> {
   const groups = yield* groupNodesByVersion(ctx, undefined);
   const value = yield* tlsVersionOf(ctx, node);
   const evidence = httpsNodes(ctx.cluster).map((id) => tlsRequest(toNode(id)).key);

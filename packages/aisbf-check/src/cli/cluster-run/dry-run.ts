@@ -1,5 +1,5 @@
 import { pick } from 'es-toolkit';
-import { sentinelFirst } from '../../checks/scenarios/sentinel-routes.js';
+import { routesNeedingSentinel } from '../../checks/scenarios/sentinel-routes.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { caseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -64,7 +64,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     ...pick(plan, ['completionsForAll']),
     ...omitUndefined({ proxy }),
     // The routes that are tried on a single node first, because their providers are unknown.
-    sentinelFirst: sentinelFirst(cluster, contract),
+    sentinelFirst: routesNeedingSentinel(cluster, contract),
     problems,
   };
 }

@@ -9,7 +9,7 @@ import { type RunCommandOptions, recordPath } from '../options/run-options.js';
 import { assertValidShard } from '../options/shard-option.js';
 import { defaultTimeoutMs } from '../options/timeout.js';
 import { writeJobSummary } from '../output/job-summary.js';
-import { annotationsIn, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
+import { annotationFormatsFor, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
 import { shortPath } from '../output/short-path.js';
 import { checkOutputs, describeWrittenFiles, printReports, sendReports, writeFiles } from '../output/write-outputs.js';
@@ -129,7 +129,7 @@ export async function runCommand(
   io: Io,
   afterRun?: AfterRun,
 ): Promise<void> {
-  const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationsIn(io.env)], io.cwd);
+  const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationFormatsFor(io.env)], io.cwd);
   const declared = await subjectOf({
     cluster: options.cluster,
     allow: options.allow,

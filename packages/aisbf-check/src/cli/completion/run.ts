@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { checksFor } from '../../checks/own/load-own-checks.js';
+import { loadBuiltInAndOwnChecks } from '../../checks/own/load-own-checks.js';
 import { CLUSTER_VARIABLE, DEFAULT_CLUSTER_FILE } from '../../cluster-file/find-cluster-file.js';
 import { pageIds } from '../explain/pages.js';
 import type { Io } from '../process/io.js';
@@ -16,7 +16,7 @@ export async function printCompletions(program: Command, words: readonly string[
   const clusterOption = isClusterGiven ? wordAfterOption : undefined;
   const file = resolve(io.cwd, clusterOption ?? (io.env[CLUSTER_VARIABLE] || DEFAULT_CLUSTER_FILE));
   const candidates = await complete(program, words, {
-    checks: async () => (await checksFor(file)).map(({ id }) => id),
+    checks: async () => (await loadBuiltInAndOwnChecks(file)).map(({ id }) => id),
     pages: async () => pageIds(),
     names: async (kind) => (await clusterNames(file))[kind],
     shells: SHELLS,

@@ -4,7 +4,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { TestResult } from '../../model/test-result.js';
 import { runChecks } from '../../run/run-checks.js';
 import type { Complaint } from './complaint.js';
-import { nameComplaints, resolveHostNames, sameNodeComplaints } from './host-names.js';
+import { hostNameComplaints, resolveHostNames, sameNodeComplaints } from './host-names.js';
 import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
@@ -98,7 +98,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   const distinctStoreLines = storeLines.filter(({ detail }, index) => storeLines.findIndex((other) => other.detail === detail) === index);
   const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ cell }) => cell.part === 'reach');
   return [
-    ...nameComplaints(cluster, resolutions),
+    ...hostNameComplaints(cluster, resolutions),
     ...sameNodeComplaints(cluster, resolutions),
     ...cluster.nodes.map(({ id }) => nodeComplaint(id, cases)),
     ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { clusterOf } from '../../../testing/probe/clusters.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { nameComplaints, type Resolutions, resolveHostNames, sameNodeComplaints } from './host-names.js';
+import { hostNameComplaints, type Resolutions, resolveHostNames, sameNodeComplaints } from './host-names.js';
 
 const found = (names: Readonly<Record<string, readonly (readonly string[])[]>>): Resolutions =>
   new Map(Object.entries(names).map(([name, sets]) => [name, sets.map((addresses) => ({ name, addresses, ms: 2 }))]));
@@ -10,7 +10,7 @@ const at = (...urls: readonly string[]): Cluster => clusterOf(urls);
 
 test('reports the addresses of a host name, and skips IP addresses', () => {
   const cluster = at('http://a.test:1', 'http://10.0.0.9:1');
-  expect(nameComplaints(cluster, found({ 'a.test': [['10.0.0.1']] }))).toEqual([
+  expect(hostNameComplaints(cluster, found({ 'a.test': [['10.0.0.1']] }))).toEqual([
     { title: 'name of n1', state: 'ok', detail: 'a.test resolves to 10.0.0.1 (2 ms at most)' },
   ]);
 });
@@ -20,7 +20,7 @@ test.each<readonly [string, readonly (readonly string[])[], RegExp]>([
   ['leads to several machines', [['10.0.0.1', '10.0.0.2']], /may reach several/],
   ['changes between lookups', [['10.0.0.1'], ['10.0.0.2']], /different addresses each time: 10.0.0.1; 10.0.0.2/],
 ])('the name of a node that %s is a problem', (_what, sets, says) => {
-  expect(nameComplaints(at('http://a.test'), found({ 'a.test': sets }))).toMatchObject([
+  expect(hostNameComplaints(at('http://a.test'), found({ 'a.test': sets }))).toMatchObject([
     { state: 'problem', detail: expect.stringMatching(says) },
   ]);
 });
@@ -28,7 +28,7 @@ test.each<readonly [string, readonly (readonly string[])[], RegExp]>([
 test('accepts one IPv4 and one IPv6 address for a node, and several for a balancer', () => {
   const cluster = { ...at('http://a.test'), entry: { url: 'http://door.test' } };
   const names = found({ 'a.test': [['10.0.0.1', 'fd00::1']], 'door.test': [['10.0.0.7', '10.0.0.8']] });
-  expect(nameComplaints(cluster, names).map(({ state }) => state)).toEqual(['ok', 'ok']);
+  expect(hostNameComplaints(cluster, names).map(({ state }) => state)).toEqual(['ok', 'ok']);
 });
 
 test('reports a node that is declared under two names', () => {
@@ -50,7 +50,7 @@ test('with the system resolver, localhost is 127.0.0.1 and an unknown name does 
   const cluster = at('http://127.0.0.1:9', 'http://localhost:9', 'http://nowhere.invalid:9');
   const names = await resolveHostNames(cluster);
   expect(sameNodeComplaints(cluster, names)).toMatchObject([{ title: 'address of n2' }]);
-  expect(nameComplaints(cluster, names)).toMatchObject([
+  expect(hostNameComplaints(cluster, names)).toMatchObject([
     { title: 'name of n2', state: 'ok' },
     { title: 'name of n3', state: 'problem', detail: expect.stringMatching(/nowhere\.invalid does not resolve/) },
   ]);

@@ -85,7 +85,7 @@ function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: 
 }
 
 /** Returns a line of `doctor` for each host name, with the addresses that it resolves to. */
-export const nameComplaints = (cluster: Cluster, found: Resolutions): readonly Complaint[] =>
+export const hostNameComplaints = (cluster: Cluster, found: Resolutions): readonly Complaint[] =>
   directHostsOf(cluster).flatMap((host) => nameComplaint(host, found.get(hostOf(host.url)) ?? []));
 
 /**

@@ -2,19 +2,19 @@ import { clockRequest } from '../../checks/clock-skew/clocks.js';
 import { dashboardTestUser, leftoversRequest } from '../../checks/config-convergence/dashboard-user.js';
 import type { CheckContext } from '../../checks/core/check.js';
 import { userIdentities } from '../../checks/core/nodes.js';
-import { connectionsRequest, lookUpRequest, settingsRequest } from '../../checks/database-state/requests.js';
+import { connectionsRequest, settingsRequest, tokenLookupRequest } from '../../checks/database-state/requests.js';
 import { globalRoutesOf, tenantsRequest } from '../../checks/isolation/same-id.js';
 import { bracketRequest } from '../../checks/probes/bracket.js';
 import { redisRequest } from '../../checks/probes/redis.js';
-import { tokenRow } from '../../checks/probes/token-row.js';
+import { canaryTokenStatements } from '../../checks/probes/token-row.js';
 import { userEndpointRequest } from '../../checks/scenarios/cache-endpoint.js';
 import { columnsRequest } from '../../checks/scenarios/columns.js';
-import { ownerRequest } from '../../checks/scenarios/token-owner.js';
-import { completionRoute, usageCount } from '../../checks/scenarios/usage-rows.js';
-import { writersOf } from '../../checks/shared-cache/writers.js';
+import { tokenOwnerRequest } from '../../checks/scenarios/token-owner.js';
+import { chatThatWritesUsage, usageCountRequest } from '../../checks/scenarios/usage-rows.js';
+import { cacheWritingChats } from '../../checks/shared-cache/writers.js';
 import { activeTokenRequest } from '../../checks/shared-database/known-token.js';
 import { inventoryRequests } from '../../checks/shared-database/schema.js';
-import { visibleRequest } from '../../checks/shared-database/visible.js';
+import { visibleSchemasRequest } from '../../checks/shared-database/visible.js';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { BracketRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
@@ -27,7 +27,7 @@ const FIRST_READING = 0;
 
 /** Returns one of each statement that the checks send with the account in `mysql.url`. */
 export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
-  const route = completionRoute(ctx);
+  const route = chatThatWritesUsage(ctx);
   const testUser = dashboardTestUser(ctx);
   const clock = clockRequest(ctx, { kind: 'mysql', name: 'mysql' }, FIRST_READING);
   return [
@@ -36,10 +36,10 @@ export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
     ...inventoryRequests(ctx),
     // These read the state and the owner of each token.
     ...userIdentities(ctx.cluster).map((identity) => activeTokenRequest(ctx, identity)),
-    ...ctx.cluster.identities.map((identity) => ownerRequest(ctx, identity)),
-    ...(route === undefined ? [] : [usageCount(route)]),
+    ...ctx.cluster.identities.map((identity) => tokenOwnerRequest(ctx, identity)),
+    ...(route === undefined ? [] : [usageCountRequest(route)]),
     // These read the endpoints of users' own providers. A "writer" is a chat that can put an entry into the response cache.
-    ...writersOf(ctx)
+    ...cacheWritingChats(ctx)
       .filter(({ model }) => model.kind === 'user-provider')
       .map((writer) => userEndpointRequest(writer)),
     // These find the users who have a route with the same id as a global route.
@@ -50,7 +50,7 @@ export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
     ...(clock.kind === 'sql' ? [clock] : []),
     connectionsRequest('first'),
     settingsRequest,
-    lookUpRequest,
+    tokenLookupRequest,
   ];
 }
 
@@ -59,7 +59,7 @@ const NONEXISTENT_USER: Identity = { id: 'nobody', kind: 'user', username: 'aisb
 
 /** Returns the statements with which checks write and delete a canary (test) row through `mysql.writeUrl`, each as a separate request. */
 export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
-  const row = tokenRow(ctx, NONEXISTENT_USER, 'doctor');
+  const row = canaryTokenStatements(ctx, NONEXISTENT_USER, 'doctor');
   // A "bracket" is a probe that runs `setup` statements before its requests (`stimuli`). Here it only carries one statement.
   // The effect is `read`, because the statement changes no row.
   return [row.deleteLeftovers, row.insert, row.count, row.setActive(0), row.remove].map((statement) =>
@@ -68,7 +68,7 @@ export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
 }
 
 /** Returns the statements that checks send with the account in `mysql.nodesAccount`. */
-export const nodesAccountReads = (ctx: CheckContext): readonly SqlRequest[] => [visibleRequest(ctx)];
+export const nodesAccountReads = (ctx: CheckContext): readonly SqlRequest[] => [visibleSchemasRequest(ctx)];
 
 /** One of each command that checks send to Redis. SELECT is not listed, because it is sent anyway before the other commands. */
 export const redisCommands: readonly RedisRequest[] = [

@@ -1,5 +1,5 @@
 import { type Check, type CheckContext, defineCheck } from '../../checks/core/check.js';
-import { noneDeclared } from '../../checks/core/declare.js';
+import { missingSettingReason } from '../../checks/core/declare.js';
 import { type Judging, observe, observeAll } from '../../checks/core/judging.js';
 import { fail, pass } from '../../checks/core/results.js';
 import { withoutResponse } from '../../checks/core/without-response.js';
@@ -89,9 +89,9 @@ const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [r
 const unlessDeclared =
   (account: 'url' | 'writeUrl' | 'nodesAccount') =>
   ({ cluster: { mysql } }: CheckContext): string | undefined => {
-    if (mysql === undefined) return noneDeclared('mysql');
+    if (mysql === undefined) return missingSettingReason('mysql');
     if (mysql[account] !== undefined) return undefined;
-    return account === 'writeUrl' ? noneDeclared('writeUrl') : `mysql.${account} is not declared`;
+    return account === 'writeUrl' ? missingSettingReason('writeUrl') : `mysql.${account} is not declared`;
   };
 
 /** The account in `mysql.url` reaches the database and may only read. */
@@ -182,7 +182,7 @@ export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   id: 'redis-commands',
   title: 'redis.url may run SELECT, TTL, TIME and SCAN',
   layer: 'cache',
-  notApplicable: ({ cluster: { redis } }) => (redis === undefined ? noneDeclared('redis') : undefined),
+  notApplicable: ({ cluster: { redis } }) => (redis === undefined ? missingSettingReason('redis') : undefined),
   cells: () => [{ check: 'redis-commands' }],
   worstCase: () => ({ requests: redisCommands.length, completions: 0 }),
   judge: (_testCase, ctx) => testPermissions({ requests: redisCommands, passReason: 'all succeeded', grantCommands: () => aclLines(ctx) }),

@@ -6,7 +6,7 @@ import { judgeRecord } from '../../judge/judge.js';
 import type { RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
-import { REMARK } from '../../record/json-values.js';
+import { COMMENT_PREFIX } from '../../record/json-values.js';
 import { recordOf } from '../../record/reader.js';
 import { renderShort } from '../../report/short.js';
 import { type Assessment, assess } from '../../run/assess.js';
@@ -68,7 +68,7 @@ function headerComments(
     ...(judged === 0 ? [] : [`Results stored as such, because what is left of their responses does not show them: ${judged}.`]),
     ...(isFaithful ? [] : ['The findings above are not all those of the whole record.']),
   ];
-  return lines.map((line) => `${REMARK} ${line}`.trimEnd()).join('\n');
+  return lines.map((line) => `${COMMENT_PREFIX} ${line}`.trimEnd()).join('\n');
 }
 
 /**

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { firstOption, type RunCommandOptions, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
+import { type RunCommandOptions, stopAtFirstOption, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
 /** Defines `gate`, which makes the same run as `diagnose` and also writes the reports that a CI pipeline reads. */
@@ -7,7 +7,7 @@ export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
   // `--bail` is the name that `gate` uses for `--first`, which ends the run at the first finding that fails it.
   return withShardOption(withRunOptions(withClusterArgument(command)))
-    .addOption(firstOption('--bail').implies({ first: true }))
+    .addOption(stopAtFirstOption('--bail').implies({ first: true }))
     .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')
     .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')
     .option('--allure <dir>', 'write Allure results too')

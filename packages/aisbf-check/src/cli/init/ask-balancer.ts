@@ -2,7 +2,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import type { DialogContext } from './dialog-context.js';
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
-import { balancerProblem, countOf, upstreamLines } from './messages.js';
+import { balancerProblem, countWithNoun, upstreamLines } from './messages.js';
 import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
@@ -68,7 +68,7 @@ function reportReachedNodes(
   dialog.say(isFullyMatched(proposal) ? 'good' : 'info', upstreamLines(proposal));
   const missing = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
   if (isFullyMatched(proposal) && missing.length > 0)
-    dialog.say('bad', `None of ${countOf(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
+    dialog.say('bad', `None of ${countWithNoun(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
 }
 
 /**

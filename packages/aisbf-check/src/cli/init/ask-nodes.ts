@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { DialogContext } from './dialog-context.js';
 import type { DiscoveredNode } from './discovery/observations.js';
-import { countOf, nodeLine } from './messages.js';
+import { countWithNoun, nodeLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
@@ -32,14 +32,14 @@ export async function askForNodes(
     });
     const enteredNodes = parseNodeList(text);
     save(enteredNodes);
-    const discoveredNodes = await dialog.during(`Looking at ${countOf(enteredNodes.length, 'node')}`, () =>
+    const discoveredNodes = await dialog.during(`Looking at ${countWithNoun(enteredNodes.length, 'node')}`, () =>
       discovery.nodes(enteredNodes.map(({ url }) => url)),
     );
     const unreachable = discoveredNodes.filter(({ problem }) => problem !== undefined);
     dialog.say(unreachable.length === 0 ? 'good' : 'bad', discoveredNodes.map(nodeLine).join('\n'));
     if (unreachable.length === 0) return { entered: enteredNodes, discovered: discoveredNodes };
     const choice = await dialog.choose({
-      message: `${countOf(unreachable.length, 'node')} cannot be reached. What now?`,
+      message: `${countWithNoun(unreachable.length, 'node')} cannot be reached. What now?`,
       options: [
         { value: 'edit', label: 'Correct the addresses' },
         { value: 'keep', label: 'Keep all of them', hint: 'a check will name the problem' },

@@ -2,10 +2,10 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
-import { balancerProblem, countOf, nodeLine, tokenLine, upstreamLine } from './messages.js';
+import { balancerProblem, countWithNoun, nodeLine, tokenLine, upstreamLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
-import { onePrefix, proposePrefixes } from './propose-prefixes.js';
+import { proposePrefixes, solePrefixOrHint } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
 import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
@@ -71,7 +71,7 @@ async function discoverBalancer({
   }
   const why =
     best === undefined
-      ? `no response header differs from node to node in ${countOf(responses.length, 'response')}`
+      ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
       : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
   say('left-out', `entry.upstreamHeader: ${why}.`);
   return { entry: { url } };
@@ -153,8 +153,9 @@ async function discoverRedis({ given, discovery, say }: Context): Promise<InitAn
   const scan = await discovery.redisKeys(given.redis);
   if (scan.problem !== undefined) say('bad', `redis $${given.redis}: ${scan.problem}`);
   const found = proposePrefixes(scan.keys);
-  const cache = given.cachePrefix === undefined ? onePrefix('--cache-prefix', found.cache) : { prefix: given.cachePrefix };
-  const response = given.responsePrefix === undefined ? onePrefix('--response-prefix', found.response) : { prefix: given.responsePrefix };
+  const cache = given.cachePrefix === undefined ? solePrefixOrHint('--cache-prefix', found.cache) : { prefix: given.cachePrefix };
+  const response =
+    given.responsePrefix === undefined ? solePrefixOrHint('--response-prefix', found.response) : { prefix: given.responsePrefix };
   // A wrong prefix is worse than none, because every node would then be reported as using another one.
   if (cache.prefix === undefined || response.prefix === undefined) {
     const reasons: string[] = [];
@@ -190,12 +191,12 @@ function chooseRoutes(
   if (unchosen.length > 0)
     say(
       'left-out',
-      `routes: ${countOf(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
+      `routes: ${countWithNoun(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
     );
   if (proposals.length > callable.length)
     say(
       'left-out',
-      `routes: ${countOf(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
+      `routes: ${countWithNoun(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
     );
   return chosen;
 }

@@ -2,18 +2,18 @@ import type { BalancerResponse, DiscoveredNode, TokenResult } from './discovery/
 import type { UpstreamProposal } from './propose-upstream.js';
 
 /** Formats a count with its noun: `1 node`, `3 nodes`. */
-export const countOf = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
+export const countWithNoun = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 /** Describes what `init` found at the address of a node. */
 export const nodeLine = ({ url, problem, providers, rotations, autoselects }: DiscoveredNode): string =>
   problem === undefined
-    ? `${url}: AISBF node, ${countOf(providers.length, 'provider')}, ${countOf(rotations.length, 'rotation')}, ${countOf(autoselects.length, 'autoselect')}`
+    ? `${url}: AISBF node, ${countWithNoun(providers.length, 'provider')}, ${countWithNoun(rotations.length, 'rotation')}, ${countWithNoun(autoselects.length, 'autoselect')}`
     : `${url}: ${problem}`;
 
 /** Describes how many nodes accept a token, and why the others reject it. */
 export function tokenLine(label: string, results: readonly TokenResult[]): string {
   const refusing = results.filter(({ accepted }) => !accepted);
-  const ratio = `${results.length - refusing.length} of ${countOf(results.length, 'node')}`;
+  const ratio = `${results.length - refusing.length} of ${countWithNoun(results.length, 'node')}`;
   if (refusing.length === 0) return `${label}: accepted by ${ratio}`;
   return `${label}: accepted by ${ratio}; ${refusing.map(({ url, why }) => `${url}: ${why}`).join('; ')}`;
 }
@@ -22,7 +22,7 @@ export function tokenLine(label: string, results: readonly TokenResult[]): strin
 export function balancerProblem(responses: readonly BalancerResponse[]): string | undefined {
   const failed = responses.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return undefined;
-  return `${failed.length} of ${countOf(responses.length, 'request')} failed: ${failed[0]?.problem}`;
+  return `${failed.length} of ${countWithNoun(responses.length, 'request')} failed: ${failed[0]?.problem}`;
 }
 
 /** Says which node each value of a balancer header stands for. An `UpstreamProposal` is a response header that may name the node. */

@@ -33,7 +33,7 @@ export const proposePrefixes = (keys: readonly string[]): PrefixProposal => ({
  * Returns the prefix if exactly one was found, otherwise a hint for the user.
  * @param option the command line option that sets the prefix explicitly
  */
-export function onePrefix(option: string, found: readonly string[]): { readonly prefix?: string; readonly why?: string } {
+export function solePrefixOrHint(option: string, found: readonly string[]): { readonly prefix?: string; readonly why?: string } {
   const [prefix] = found;
   if (prefix === undefined) return { why: `no key shows it: add ${option} PREFIX` };
   if (found.length > 1) return { why: `keys show ${found.join(' and ')}, so add ${option} PREFIX` };

@@ -7,7 +7,7 @@ import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserPart } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
-import { countOf, tokenLine } from './messages.js';
+import { countWithNoun, tokenLine } from './messages.js';
 import type { EnteredNode } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
@@ -42,7 +42,7 @@ async function askForIds(
   if (entered.every(({ id }) => id !== undefined)) return;
   const check = (text: string): string | undefined => {
     const ids = splitWords(text);
-    return ids.length === entered.length ? idsProblem(ids) : `enter ${countOf(entered.length, 'id')}, in the order of the addresses.`;
+    return ids.length === entered.length ? idsProblem(ids) : `enter ${countWithNoun(entered.length, 'id')}, in the order of the addresses.`;
   };
   const text = await dialog.text({
     message: 'Ids of the nodes, as reports will name them, in the order above',
@@ -90,7 +90,7 @@ async function askForRoutes(
   const options = proposals.map(({ model, kind, nodes: listingNodeCount, isEmpty }) => {
     // The user's own routes were read from one node only, so their count says nothing.
     const isMissingOnSomeNodes = kind !== 'own' && listingNodeCount !== nodeCount;
-    const missingHint = isMissingOnSomeNodes ? `only on ${listingNodeCount} of ${countOf(nodeCount, 'node')}` : undefined;
+    const missingHint = isMissingOnSomeNodes ? `only on ${listingNodeCount} of ${countWithNoun(nodeCount, 'node')}` : undefined;
     const hint = isEmpty ? 'has no members' : missingHint;
     return { value: model, label: model, ...omitUndefined({ hint }) };
   });

@@ -15,7 +15,14 @@ import { draftProblem } from './draft-cluster.js';
 import { answersFromDiscovery, type ReportProgress } from './from-discovery.js';
 import { answersFromEnv } from './from-env.js';
 import { assertNoFromOptions, type FromOptions, parseFromOptions } from './from-options.js';
-import { assertCanCreate, dropPartial, keepPartial, partialPath, readPartial, writeClusterFile } from './write-file.js';
+import {
+  assertCanCreate,
+  partialPath,
+  readPartialAnswers,
+  removePartialAnswers,
+  savePartialAnswers,
+  writeClusterFile,
+} from './write-file.js';
 import { suitePath, writeSuite } from './write-suite.js';
 
 export interface InitOptions extends FromOptions {
@@ -58,7 +65,7 @@ async function askInTerminal(
     intro('aisbf-check init: write a cluster file', { output: process.stderr });
     const dialog = clackDialog(process.stderr, controller.signal);
     dialog.say('info', 'Enter tokens and store URLs by the name of their variable.\nCtrl-C ends it and keeps what you entered.');
-    const earlier = await readPartial(path);
+    const earlier = await readPartialAnswers(path);
     if (earlier !== undefined)
       dialog.say('info', `${shortPath(partialPath(path), io.cwd)} has the values of an earlier dialog; they are filled in.`);
     const context = {
@@ -73,10 +80,10 @@ async function askInTerminal(
     });
     const answers = { ...entered, ...proxySetting };
     await finish(answers);
-    if (earlier !== undefined) await dropPartial(path);
+    if (earlier !== undefined) await removePartialAnswers(path);
     return answers;
   } catch (error) {
-    const savedNotice = answersSoFar === undefined ? undefined : await keepPartial(path, answersSoFar, io);
+    const savedNotice = answersSoFar === undefined ? undefined : await savePartialAnswers(path, answersSoFar, io);
     if (!(error instanceof Cancelled)) {
       if (savedNotice !== undefined) io.stderr.write(`${savedNotice}\n`);
       throw error;

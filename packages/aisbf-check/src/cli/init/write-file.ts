@@ -10,7 +10,7 @@ import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 import { parseDraft } from './draft-cluster.js';
 import { previousAnswers } from './previous-answers.js';
-import { schemaFrom } from './schema-path.js';
+import { relativeSchemaPath } from './schema-path.js';
 import { specsFolderFor, writeFirstSpec } from './write-specs.js';
 
 const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
@@ -38,7 +38,7 @@ export async function assertCanCreate(path: string, force: boolean, { cwd }: Io)
  */
 export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
   const specsFolder = await specsFolderFor(path);
-  const schemaPath = schemaFrom(dirname(path), 'cluster');
+  const schemaPath = relativeSchemaPath(dirname(path), 'cluster');
   // `runnable` adds `npx` to the commands in the file's comments if the user needs it.
   const text = runnable(clusterText(answers, schemaPath, specsFolder));
   // Parsing throws if the text is invalid.
@@ -60,8 +60,8 @@ export function partialPath(path: string): string {
 }
 
 /** Saves the answers of an interrupted dialog, and returns a message for the user. If saving fails, the message contains the answers. */
-export async function keepPartial(path: string, answers: InitAnswers, io: Io): Promise<string> {
-  const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster')));
+export async function savePartialAnswers(path: string, answers: InitAnswers, io: Io): Promise<string> {
+  const text = runnable(clusterText(answers, relativeSchemaPath(dirname(path), 'cluster')));
   const partialFile = partialPath(path);
   try {
     await writeFile(partialFile, text);
@@ -72,10 +72,10 @@ export async function keepPartial(path: string, answers: InitAnswers, io: Io): P
 }
 
 /** Reads the answers that an interrupted dialog saved for this file. */
-export async function readPartial(path: string): Promise<InitAnswers | undefined> {
+export async function readPartialAnswers(path: string): Promise<InitAnswers | undefined> {
   const text = await readConfigurationText(partialPath(path)).catch(() => undefined);
   return text === undefined ? undefined : previousAnswers(text);
 }
 
 /** Removes the saved answers once the complete file is written. */
-export const dropPartial = (path: string): Promise<void> => rm(partialPath(path), { force: true });
+export const removePartialAnswers = (path: string): Promise<void> => rm(partialPath(path), { force: true });

@@ -10,7 +10,7 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { callerOf } from './cluster-text.js';
-import { schemaFrom } from './schema-path.js';
+import { relativeSchemaPath } from './schema-path.js';
 
 /** The candidate folders for specs (user-written tests), in order. A project may already use `specs/`, such as for an OpenAPI document. */
 const FOLDERS = ['specs/', 'aisbf-specs/'];
@@ -56,7 +56,7 @@ export async function writeFirstSpec(folder: string, answers: InitAnswers, io: I
   const path = join(folder, 'cluster.yaml');
   try {
     await mkdir(folder, { recursive: true });
-    await writeFile(path, runnable(firstSpecText(answers, schemaFrom(folder, 'specs'))), { flag: 'wx' });
+    await writeFile(path, runnable(firstSpecText(answers, relativeSchemaPath(folder, 'specs'))), { flag: 'wx' });
   } catch (cause) {
     throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }

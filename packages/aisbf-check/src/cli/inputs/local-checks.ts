@@ -1,5 +1,5 @@
 import type { Check } from '../../checks/core/check.js';
-import { checksFor } from '../../checks/own/load-own-checks.js';
+import { loadBuiltInAndOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
 import { findClusterFile } from '../../cluster-file/find-cluster-file.js';
 import { ClusterFileError } from '../../cluster-file/problem.js';
@@ -12,7 +12,7 @@ import type { Io } from '../process/io.js';
  */
 export async function checksHere(option: string | undefined, io: Io): Promise<readonly Check[]> {
   try {
-    return await checksFor(await findClusterFile({ option, env: io.env, cwd: io.cwd }));
+    return await loadBuiltInAndOwnChecks(await findClusterFile({ option, env: io.env, cwd: io.cwd }));
   } catch (error) {
     if (error instanceof ClusterFileError && option === undefined) return allChecks;
     throw error;

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { type ReportFormat, reportFormats } from '../../report/registry.js';
-import { isAddress } from '../output/report-address.js';
+import { isUrlDestination } from '../output/report-address.js';
 
 /** A value of `--report`: a format that produces one text, or `allure`, which produces a folder. */
 export type OutputFormat = ReportFormat | 'allure';
@@ -43,8 +43,8 @@ function parseReportRequest(word: string): ReportRequest {
     );
   const target = rest.join('=');
   if (target === '' && word.includes('=')) throw new InvalidArgumentError(`'${word}' names no file.`);
-  if (isAddress(target) && !URL.canParse(target)) throw new InvalidArgumentError(`'${target}' is not a valid address.`);
-  if (isAddress(target) && format === 'otlp')
+  if (isUrlDestination(target) && !URL.canParse(target)) throw new InvalidArgumentError(`'${target}' is not a valid address.`);
+  if (isUrlDestination(target) && format === 'otlp')
     throw new InvalidArgumentError('OTEL_EXPORTER_OTLP_ENDPOINT names the address of a collector; --report otlp sends to it.');
   const option = `--report ${format}=${format === 'allure' ? 'DIR' : 'FILE'}`;
   return target === '' ? { format, option } : { format, target, option };

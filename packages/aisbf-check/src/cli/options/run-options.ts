@@ -133,7 +133,7 @@ export const withShardOption = (command: Command): Command =>
   command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
 
 /** Builds the option that ends a run at its first finding. It conflicts with `--shard`, because a shard names no root cause. */
-export const firstOption = (flag: '--first' | '--bail'): Option =>
+export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>
   new Option(flag, 'end the run at the first finding that fails it').conflicts('shard');
 
 /**

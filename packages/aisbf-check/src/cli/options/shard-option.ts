@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { planRun } from '../../probe/plan.js';
-import { mostShards } from '../../probe/shard.js';
+import { maxShardCount } from '../../probe/shard.js';
 import { selectionOf } from '../../run/run-checks.js';
 import { possibleContracts, type Selected } from '../cluster-run/select.js';
 import { UsageError } from '../process/exit-codes.js';
@@ -20,7 +20,7 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
   const maxShardsByContract = possibleContracts(cluster).map((contract) => {
     const ctx = { cluster, contract, seed };
     const plan = planRun(selected.checks, ctx, selectionOf(selected), () => undefined);
-    return mostShards(ctx, plan);
+    return maxShardCount(ctx, plan);
   });
   const maxShards = Math.min(...maxShardsByContract);
   const { of: shardCount } = shard;

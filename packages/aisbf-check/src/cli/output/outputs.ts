@@ -5,7 +5,7 @@ import type { Destination, Reporter } from '../../report/reporter.js';
 import { type ReportOptions, type ReportRequest, requestedReports } from '../options/report-options.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
-import { isAddress, shownAddress } from './report-address.js';
+import { isUrlDestination, originForMessages } from './report-address.js';
 
 /** The default folder for Allure results. It is a subfolder, because each folder in `reports/allure-results` becomes a report of its own. */
 const ALLURE_FOLDER = 'reports/allure-results/gate';
@@ -35,11 +35,11 @@ export const urlOf = ({ to }: Output): string | undefined => (typeof to === 'obj
 export const printsJson = ({ reports }: Outputs): boolean => reports.some(({ reporter, to }) => reporter.id === 'json' && to === 'stdout');
 
 /** Returns the `github` format when running in GitHub Actions, where it shows the findings as job annotations. Otherwise returns none. */
-export const annotationsIn = (env: Io['env']): readonly ReportFormat[] => (env['GITHUB_ACTIONS'] === 'true' ? ['github'] : []);
+export const annotationFormatsFor = (env: Io['env']): readonly ReportFormat[] => (env['GITHUB_ACTIONS'] === 'true' ? ['github'] : []);
 
 function destinationOf(target: string): Destination {
   if (target === '-') return 'stdout';
-  return isAddress(target) ? { url: target } : { file: target };
+  return isUrlDestination(target) ? { url: target } : { file: target };
 }
 
 /** Loads the reporter of a format, and resolves its destination: the requested one, or the reporter's default. */
@@ -57,7 +57,7 @@ const conflictError = (what: string, where: string, option: string): UsageError 
 /** Names a destination in an error message. */
 function describeDestination(destination: string): string {
   if (destination === 'stdout') return 'standard output';
-  return isAddress(destination) ? shownAddress(destination) : destination;
+  return isUrlDestination(destination) ? originForMessages(destination) : destination;
 }
 
 function assertDistinctDestinations(outputs: readonly Output[]): void {

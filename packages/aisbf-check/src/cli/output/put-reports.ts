@@ -4,7 +4,7 @@ import type { ReportContext } from '../../report/reporter.js';
 import { terminalText } from '../../report/terminal-text.js';
 import type { Io } from '../process/io.js';
 import { type Outputs, urlOf } from './outputs.js';
-import { shownAddress } from './report-address.js';
+import { originForMessages } from './report-address.js';
 
 /** The media types by report format. Formats that are not listed are sent as plain text. */
 const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', json: 'application/json', junit: 'application/xml' };
@@ -34,7 +34,7 @@ export async function putReports(
       await withRetries(() => sendRequest(address, { method: 'PUT', headers, body }, { env, signal: limit.signal }), limit);
     } catch (error) {
       const why = causeAndAdvice(error, `check the address (--report ${id}=URL)`);
-      stderr.write(terminalText(`Failed to send the ${title} to ${shownAddress(address)}: ${why}.\n`));
+      stderr.write(terminalText(`Failed to send the ${title} to ${originForMessages(address)}: ${why}.\n`));
     }
   });
   await Promise.all(deliveries);

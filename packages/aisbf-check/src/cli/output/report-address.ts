@@ -1,5 +1,5 @@
 /** Returns true if the destination of a report is a URL and not a file. */
-export const isAddress = (target: string): boolean => /^https?:\/\//.test(target);
+export const isUrlDestination = (target: string): boolean => /^https?:\/\//.test(target);
 
 /** Shortens a URL to its origin for messages, because its user info, path and query may hold credentials. */
-export const shownAddress = (address: string): string => new URL(address).origin;
+export const originForMessages = (address: string): string => new URL(address).origin;

@@ -1,5 +1,5 @@
-import type { Responded } from '../../contracts/exchange.js';
-import { count, map, numberIn } from '../../judge/result-queries.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { dataNumber, dataObject, numberAtKey } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { constantWaitMs } from '../facts/balancer-errors.js';
 
@@ -13,25 +13,25 @@ const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.0
  * failures came at a regular interval.
  * @param reads the test case that sent the requests; in its result data, `of` is a total
  */
-export function comparisonOf(reads: JudgedCase): readonly string[] {
-  const failures = count(reads, 'failed');
-  const total = count(reads, 'of');
+export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
+  const failures = dataNumber(reads, 'failed');
+  const total = dataNumber(reads, 'of');
   // This line says "reads", because chats through the balancer may still fail.
   if (failures === 0) return [`reads pass through the balancer: ${total} of ${total}`];
   const lines: string[] = [];
 
-  const direct = map(reads, 'direct');
-  const directTotal = numberIn(direct, 'of');
+  const direct = dataObject(reads, 'direct');
+  const directTotal = numberAtKey(direct, 'of');
   if (directTotal > 0) {
-    lines.push(`${failures} of ${total} requests failed through the balancer, ${numberIn(direct, 'failed')} of ${directTotal} directly`);
+    lines.push(`${failures} of ${total} requests failed through the balancer, ${numberAtKey(direct, 'failed')} of ${directTotal} directly`);
   }
 
-  const period = map(reads, 'period');
-  const interval = numberIn(period, 'every');
+  const period = dataObject(reads, 'period');
+  const interval = numberAtKey(period, 'every');
   if (interval > 0) {
-    const sequenceLength = numberIn(period, 'of');
-    const firstFailure = numberIn(period, 'first');
-    const chance = upperBound(numberIn(period, 'chance'));
+    const sequenceLength = numberAtKey(period, 'of');
+    const firstFailure = numberAtKey(period, 'first');
+    const chance = upperBound(numberAtKey(period, 'chance'));
     lines.push(
       `of ${sequenceLength} requests in sequence, 1 in every ${interval} failed, starting with number ${firstFailure}: chance explains that in ${chance} of runs`,
     );
@@ -40,7 +40,7 @@ export function comparisonOf(reads: JudgedCase): readonly string[] {
 }
 
 /** Returns a line if the balancer's errors all came after about the same delay, and otherwise an empty list. */
-export function evenWaitFacts(errors: readonly Responded[]): readonly string[] {
+export function constantDelayFacts(errors: readonly ExchangeWithResponse[]): readonly string[] {
   const waitMs = constantWaitMs(errors);
   return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];
 }

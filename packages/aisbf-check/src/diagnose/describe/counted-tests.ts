@@ -1,5 +1,5 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { casesOf, groupedBy, identityOf, isUser, judged, plural } from '../../judge/result-queries.js';
+import { casesOfCheck, groupedBy, identityOf, isConclusive, isUser, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { involvesSuspects } from '../facts/factors.js';
@@ -32,13 +32,17 @@ function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']):
 }
 
 /** Describes the test cases that a finding counts. The suspects may pass many other tests, so the words must be specific. */
-export function countedTests(view: RunView, cases: readonly JudgedCase[], { culprits: suspects, layer }: Claim['finding']): Counted {
+export function describeCountedTests(
+  view: RunView,
+  cases: readonly JudgedCase[],
+  { culprits: suspects, layer }: Claim['finding'],
+): Counted {
   const casesByCheck = [...groupedBy(cases, ({ cell }) => cell.check)];
   // The check with the most test cases comes first.
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
   const evaluatedCasesOfSuspects = checks
-    .flatMap((check) => casesOf(view, check))
-    .filter((testCase) => judged(testCase) && involvesSuspects(testCase, suspects));
+    .flatMap((check) => casesOfCheck(view, check))
+    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, suspects));
   const isAll = evaluatedCasesOfSuspects.length === cases.length;
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
   if (onlyCheck === 'route-matrix') return { noun: 'chat', isAll };

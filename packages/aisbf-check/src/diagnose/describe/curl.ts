@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { curlProxy } from '../../cluster-file/proxy-arguments.js';
 import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
-import { chatTimeouts, plainTimeouts } from '../../cluster-file/timeouts.js';
+import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellSecret } from '../../model/shell-quote.js';
@@ -87,12 +87,12 @@ interface CurlOptions {
  * Returns a curl command that repeats a request against the same node or balancer. It is safe to paste into a POSIX shell, and refers to
  * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
  */
-export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
+export function curlCommandFor(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
   const address = targetAddressOf(request.to, cluster);
   if (address === undefined) return undefined;
   const { url, words: target } = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
-  const { requestTimeoutMs } = request.chat === undefined ? plainTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
+  const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
   // A step of a user-defined test may set its own time-out.
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
   const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target];

@@ -1,15 +1,15 @@
 import { sortBy } from 'es-toolkit';
-import { cameLate } from '../../judge/observer/timing-failures.js';
-import { casesNamed, didNotPass, failed, nodesOf } from '../../judge/result-queries.js';
+import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
+import { casesWithIds, didNotPass, isFailedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
-import { curlOf } from './curl.js';
-import { repeatChat } from './failed-request.js';
-import { redisCommandOf, statementOf } from './store-commands.js';
+import { curlCommandFor } from './curl.js';
+import { repeatChatCommand } from './failed-request.js';
+import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
 // Builds the shell command with which a user can repeat the request that made a test fail.
 // Suspects are the components that a finding blames, each with a kind (`factor`) and a name (`level`). A test case has a definition
@@ -39,16 +39,16 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
 /** Returns the hint for the command's shell comment. It quotes no text from a server, because an interactive zsh would expand that. */
 function whatToLookAt(failure: Failure): string {
   const { view, testCase, suspects } = failure;
-  const aspect = cameLate(testCase) ? 'time' : 'response';
+  const aspect = failedOnlyByTiming(testCase) ? 'time' : 'response';
   const isComparable = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
-  const unsuspectedNode = isComparable ? nodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
+  const unsuspectedNode = isComparable ? probedNodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
   return unsuspectedNode === undefined ? `look at the ${aspect}` : `compare the ${aspect} with ${unsuspectedNode.replace(/[^\w.-]/g, '_')}`;
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
   // `repeatChatCommand` builds the curl command. If the response was too slow, the command also prints its duration.
-  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChat(failure.view, request) : undefined;
-  return cameLate(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
+  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChatCommand(failure.view, request) : undefined;
+  return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }
 
 /** Double quotes keep the strings of a statement readable, but a shell expands some characters in them. */
@@ -57,7 +57,7 @@ const quoteStatement = (statement: string): string => (/["$`\\!]/.test(statement
 function sqlCommand(request: SqlRequest): string | undefined {
   // A parameter that is an object stands for a token, which must not be printed.
   const needsToken = request.params.some((value) => typeof value === 'object' && value !== null);
-  return request.effect === 'read' && !needsToken ? `mysql -e ${quoteStatement(statementOf(request))}` : undefined;
+  return request.effect === 'read' && !needsToken ? `mysql -e ${quoteStatement(sqlTextOf(request))}` : undefined;
 }
 
 /**
@@ -68,7 +68,7 @@ function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequ
   const { cluster } = failure.view.ctx;
   const chat = chats.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
   const lookUp = after.map(({ read }) => read).find((read) => read.kind === 'redis');
-  const chatCommand = chat && curlOf(chat, cluster);
+  const chatCommand = chat && curlCommandFor(chat, cluster);
   const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
   if (chatCommand === undefined || lookUpCommand === undefined) return undefined;
   const hint = lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key';
@@ -102,12 +102,12 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
  * Returns the command that repeats the decisive request of a failed test. It is meant for failures that the HTTP status alone does not show.
  * If no such request can be repeated by hand, it returns the command that prints the help page of the check, which describes the steps.
  */
-export function decisiveRequest(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
+export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
   const isAboutStore = suspects.some(({ factor }) => factor === 'store' || factor === 'setting');
   // Test cases that involve the suspects come first, and among those the ones that failed outright.
-  const cases = sortBy(casesNamed(view, explains).filter(didNotPass), [
+  const cases = sortBy(casesWithIds(view, explains).filter(didNotPass), [
     (testCase) => Number(!involvesSuspects(testCase, suspects)),
-    (testCase) => Number(!failed(testCase)),
+    (testCase) => Number(!isFailedCase(testCase)),
     // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
   ]);

@@ -1,23 +1,23 @@
-import { casesNamed, failed, groupedBy, isUser, judged } from '../../judge/result-queries.js';
+import { casesWithIds, groupedBy, isConclusive, isFailedCase, isUser } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
-import { oncePer } from '../../model/once.js';
-import { caseKeyBy, fieldsWithout, hasFactorsOf, involvesSuspects, type NameField } from '../facts/factors.js';
+import { memoizePerObject } from '../../model/once.js';
+import { caseKeyBy, fieldsIndependentOf, hasFactorsOf, involvesSuspects, type NameField } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
-import { countedTests } from './counted-tests.js';
+import { describeCountedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
 // Counts the failures that support a claim, which is a proposed finding. The counts compare test cases that involve the claim's suspects
 // (`culprits`) with controls: test cases that are alike, but do not involve the suspects.
 
-const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(failed).length, of: cases.length });
+const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(isFailedCase).length, of: cases.length });
 
 /**
  * Returns a function that groups the evaluated test cases of a run by some of their identifying fields, such as check and route.
  * The groups are cached, because many findings use the same fields.
  */
-const caseGrouperFor = oncePer((view: RunView) => {
-  const evaluatedCases = view.cells.filter(judged);
+const caseGrouperFor = memoizePerObject((view: RunView) => {
+  const evaluatedCases = view.cells.filter(isConclusive);
   const cache = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
     const cached = cache.get(fields.join());
@@ -35,7 +35,7 @@ function areEqualButForSuspects(
   controls: readonly JudgedCase[],
   suspects: readonly Suspect[],
 ): boolean {
-  const fields = fieldsWithout(suspects);
+  const fields = fieldsIndependentOf(suspects);
   // The kind of token is part of the request, because a global token and a user's token call different paths.
   const requestOf = ({ cell }: JudgedCase): string => `${caseKeyBy(fields, cell)} ${isUser(view, cell.identity)}`;
   const failedRequests = new Set(failures.map(requestOf));
@@ -49,8 +49,8 @@ function areEqualButForSuspects(
  */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
   const { culprits: suspects, facts } = finding;
-  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(suspects);
-  const failures = casesNamed(view, explains).filter(failed);
+  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(suspects);
+  const failures = casesWithIds(view, explains).filter(isFailedCase);
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, suspects));
   // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
@@ -63,7 +63,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const outside = tally(controls);
   // Only some findings open their facts with a sentence that states these counts.
   if (!leadsWithCounts({ inside, outside }, suspects)) return { inside, outside, facts };
-  const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(failed), controls, suspects);
-  const counts = countsSentence({ inside, outside }, suspects, { ...countedTests(view, withSuspects, finding), differsOtherwise });
+  const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, suspects);
+  const counts = countsSentence({ inside, outside }, suspects, { ...describeCountedTests(view, withSuspects, finding), differsOtherwise });
   return { inside, outside, facts: [counts, ...facts] };
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
-import { groupedBy, passed } from '../../judge/result-queries.js';
+import { groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
 // A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command, which
@@ -30,10 +30,10 @@ const requestSignature = ({ method, path, bearer, chat, body, bodyBytes, headers
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
 /** Every HTTP request that the run sent. */
-export const sentExchanges = oncePer((view: RunView) => httpExchanges(view.seen.all()));
+export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
 
 /** Groups the run's exchanges by {@link requestSignature}, and each group by the address that the requests went to. */
-const exchangesBySignatureAndAddress = oncePer((view: RunView) => {
+const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
   const signatureGroups = [...groupedBy(sentExchanges(view), ({ request }) => requestSignature(request))];
   return new Map(
     signatureGroups.map(([signature, equalExchanges]) => [
@@ -44,9 +44,9 @@ const exchangesBySignatureAndAddress = oncePer((view: RunView) => {
 });
 
 /** The keys of the requests that decided a passed test case (`cells` are the test cases). The deciding request comes first in a result's evidence. */
-const passedKeys = oncePer((view: RunView) => new Set(view.cells.filter(passed).map(({ verdict }) => verdict.evidence[0])));
+const passedKeys = memoizePerObject((view: RunView) => new Set(view.cells.filter(isPassedCase).map(({ verdict }) => verdict.evidence[0])));
 
-export const resultOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
+export const statusTextOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
 
 /** True for a success, and for a rejection that a test expected. */
 export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =>
@@ -56,14 +56,14 @@ export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =
 export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   const byAddress = exchangesBySignatureAndAddress(view).get(requestSignature(exchange.request));
   const atSameAddress = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
-  const result = resultOf(exchange);
-  const isHealthyInstead = (other: Exchange): boolean => resultOf(other) !== result && isHealthy(view, other);
+  const result = statusTextOf(exchange);
+  const isHealthyInstead = (other: Exchange): boolean => statusTextOf(other) !== result && isHealthy(view, other);
   // The control is the first node on which every equal request got a different, healthy response.
   const controlNode = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
   const controlStatus = controlNode === undefined ? undefined : byAddress?.get(controlNode)?.[0]?.http?.status;
   return {
     result,
-    times: atSameAddress.filter((other) => resultOf(other) === result).length,
+    times: atSameAddress.filter((other) => statusTextOf(other) === result).length,
     of: atSameAddress.length,
     control: controlNode === undefined || controlStatus === undefined ? undefined : { node: controlNode, status: controlStatus },
   };

@@ -15,13 +15,13 @@ type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
 type Cases = JudgedCase | readonly JudgedCase[];
 
 /** A template literal that is undefined if one of its values is. */
-export const fact = (parts: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): string | undefined =>
+export const factIfDefined = (parts: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): string | undefined =>
   values.includes(undefined) ? undefined : String.raw({ raw: parts }, ...values);
 
 export const factIf = (condition: boolean, line: string | undefined): string | undefined => (condition ? line : undefined);
 
 /** Returns the first `limit` distinct lines. */
-export const atMost = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
+export const firstDistinctLines = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
   unique(lines.filter((line) => line !== undefined)).slice(0, limit);
 
 function valuesIn(cases: Cases, source: Source): readonly Json[] {
@@ -38,56 +38,57 @@ function itemsOf(value: Json): readonly string[] {
 export const distinctValues = (cases: Cases, source: Source): readonly string[] => unique(itemsOf(valuesIn(cases, source)));
 
 /** The distinct values: `a, b, c`. */
-export function listed(cases: Cases, source: Source, separator = ', '): string | undefined {
+export function joinDistinct(cases: Cases, source: Source, separator = ', '): string | undefined {
   const values = distinctValues(cases, source);
   return values.length === 0 ? undefined : values.join(separator);
 }
 
 /** The distinct values: `a, b and c`. */
-export const listedWithAnd = (cases: Cases, source: Source): string | undefined => joinAllNames(distinctValues(cases, source)) || undefined;
+export const joinDistinctWithAnd = (cases: Cases, source: Source): string | undefined =>
+  joinAllNames(distinctValues(cases, source)) || undefined;
 
 export const firstValue = (cases: Cases, source: Source): string | undefined => distinctValues(cases, source)[0];
 
-export function highest(cases: Cases, source: Source): number | undefined {
+export function highestValue(cases: Cases, source: Source): number | undefined {
   const values = valuesIn(cases, source);
   return values.length === 0 ? undefined : values.reduce<number>((most, value) => Math.max(most, Number(value)), 0);
 }
 
-export function lowest(cases: Cases, source: Source): string | undefined {
+export function lowestValue(cases: Cases, source: Source): string | undefined {
   const values = valuesIn(cases, source);
   return values.length === 0 ? undefined : String(Math.min(...values.map(Number)));
 }
 
 /** The highest value with its unit: `3 keys`. */
-export function quantity(cases: Cases, source: Source, noun: string): string | undefined {
-  const value = highest(cases, source);
+export function highestWithUnit(cases: Cases, source: Source, noun: string): string | undefined {
+  const value = highestValue(cases, source);
   return value === undefined ? undefined : plural(value, noun);
 }
 
 /** The highest value of a field in milliseconds, written in seconds. */
-export function inSeconds(cases: Cases, source: Source, digits?: number): string | undefined {
-  const ms = highest(cases, source);
+export function highestInSeconds(cases: Cases, source: Source, digits?: number): string | undefined {
+  const ms = highestValue(cases, source);
   if (ms === undefined) return undefined;
   return digits === undefined ? String(ms / 1000) : (ms / 1000).toFixed(digits);
 }
 
 /** The length of a list, with a noun if one is given: `3 requests`. Undefined for an empty list. */
-export function counted(items: readonly unknown[], noun?: string): string | undefined {
+export function countText(items: readonly unknown[], noun?: string): string | undefined {
   if (items.length === 0) return undefined;
   return noun === undefined ? String(items.length) : plural(items.length, noun);
 }
 
-export const nodeNames = (cases: Cases): string | undefined => listed(cases, ({ cell }) => cell.node);
+export const nodeNames = (cases: Cases): string | undefined => joinDistinct(cases, ({ cell }) => cell.node);
 
-export const identityNames = (cases: Cases): string | undefined => listed(cases, ({ cell }) => cell.identity);
+export const identityNames = (cases: Cases): string | undefined => joinDistinct(cases, ({ cell }) => cell.identity);
 
-export const resultCodes = (cases: Cases): string | undefined => listed(cases, ({ verdict }) => verdict.code);
+export const resultCodes = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => verdict.code);
 
 /** Returns the distinct reasons that the checks gave for these results. */
 export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
 
 /** Returns a function that lists a value of a finding's failed test cases. It supplies a `{placeholder}` in the finding's texts. */
-export const fromFailures =
+export const listFromFailures =
   (source: Source) =>
   ({ failures }: { readonly failures: readonly JudgedCase[] }): string | undefined =>
-    listed(failures, source);
+    joinDistinct(failures, source);

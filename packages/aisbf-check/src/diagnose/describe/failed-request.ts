@@ -1,6 +1,6 @@
 import { sortBy } from 'es-toolkit';
 import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
-import { casesNamed, failed, failedWith } from '../../judge/result-queries.js';
+import { casesWithIds, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName, digest } from '../../model/key.js';
@@ -8,8 +8,8 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Claim } from '../rule.js';
-import { curlOf } from './curl.js';
-import { type Expectation, expectationComment, expectationOf, isHealthy, resultOf, sentExchanges } from './expectation.js';
+import { curlCommandFor } from './curl.js';
+import { type Expectation, expectationComment, expectationOf, isHealthy, sentExchanges, statusTextOf } from './expectation.js';
 
 // Chooses the failed request that best demonstrates a claim (a proposed finding), and turns it into a curl command for the user.
 // The claim's `culprits` are its suspects, each with a kind (`factor`) and a name (`level`).
@@ -50,13 +50,13 @@ function failsAgain(view: RunView, { exchange: { request }, result, times, of }:
   if (of > 2 || testsBodySize || !mayBeIntermittent) return true;
   // 1 or 2 failures may be chance, so all similar requests must have failed in the same way.
   const family = sentExchanges(view).filter((other) => familyOf(other.request) === familyOf(request));
-  return family.length > 1 && family.every((other) => resultOf(other) === result);
+  return family.length > 1 && family.every((other) => statusTextOf(other) === result);
 }
 
 /** Returns the repeatable requests to the suspects whose status alone shows the failure. */
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
-  const failures = casesNamed(view, explains).filter((testCase) => failed(testCase) && involvesSuspects(testCase, culprits));
+  const failures = casesWithIds(view, explains).filter((testCase) => isFailedCase(testCase) && involvesSuspects(testCase, culprits));
   // If a node accepted a request that it should have rejected, that success is the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
@@ -87,24 +87,24 @@ function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
 }
 
 /** Returns the command that sends this chat again, with a new nonce in its prompt. */
-export const repeatChat = (view: RunView, request: HttpRequest): string | undefined =>
-  curlOf(withNewNonce(view, request), view.ctx.cluster);
+export const repeatChatCommand = (view: RunView, request: HttpRequest): string | undefined =>
+  curlCommandFor(withNewNonce(view, request), view.ctx.cluster);
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const isAlwaysMalformed = (one: JudgedCase): boolean => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of;
-  const testCase = casesNamed(view, explains).find(isAlwaysMalformed);
+  const testCase = casesWithIds(view, explains).find(isAlwaysMalformed);
   const exchange = testCase && decisiveExchange(view, testCase);
   if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
-  const command = curlOf(exchange.request, view.ctx.cluster);
-  return command && `${command}; # ${resultOf(exchange)} here with a malformed body`;
+  const command = curlCommandFor(exchange.request, view.ctx.cluster);
+  return command && `${command}; # ${statusTextOf(exchange)} here with a malformed body`;
 }
 
 /**
  * Returns a shell command that repeats a failed request of the claim, with the expected result as a comment.
  * Returns undefined if no single status shows the failure, as with a slow provider.
  */
-export function failedRequest(view: RunView, claim: Claim): string | undefined {
+export function failedRequestCommand(view: RunView, claim: Claim): string | undefined {
   const ranOnSeveralMachines = view.vantages !== undefined;
   // The error message of MySQL or Redis says more than a request to a node.
   const blamesStoreOrSetting = claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
@@ -122,7 +122,7 @@ export function failedRequest(view: RunView, claim: Claim): string | undefined {
   ]).find((one) => failsAgain(view, one, claim));
   if (best === undefined) return malformedRead(view, claim);
   const { exchange, times, of } = best;
-  const command = curlOf(withNewNonce(view, exchange.request), view.ctx.cluster, {
+  const command = curlCommandFor(withNewNonce(view, exchange.request), view.ctx.cluster, {
     statusOnly: times < of,
     asThisTool: exchange.reading.isFromGateway,
   });

@@ -48,13 +48,13 @@ function healthRead(view: RunView): readonly [path: string, token: Secret | unde
   return [token === undefined ? root.path : health.path, token];
 }
 
-export const probeHealth = (view: RunView, node: string): string => readNode(view, node, ...healthRead(view));
+export const healthCommand = (view: RunView, node: string): string => readNode(view, node, ...healthRead(view));
 
 /**
  * Returns a loop that requests the public root through the balancer.
  * @param pauseSeconds the pause between 2 requests
  */
-export function probeBalancer(view: RunView, times: number, pauseSeconds = 0): string {
+export function balancerLoopCommand(view: RunView, times: number, pauseSeconds = 0): string {
   const { path } = view.ctx.contract.endpoints.root;
   const request = curl(view, view.ctx.cluster.entry?.url ?? '', path, undefined);
   const pause = pauseSeconds === 0 ? '' : `sleep ${pauseSeconds}; `;
@@ -62,7 +62,7 @@ export function probeBalancer(view: RunView, times: number, pauseSeconds = 0): s
 }
 
 /** Returns a loop that repeats a GET request through the balancer. It sends this tool's User-Agent, because a firewall may filter on it. */
-export function readOften(view: RunView, { path, bearer }: HttpRequest, times: number): string {
+export function balancerReadLoopCommand(view: RunView, { path, bearer }: HttpRequest, times: number): string {
   const { entry, identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
   const request = curl(view, entry?.url ?? '', path, token).replace('curl -sS', 'curl -sS -A aisbf-check');
@@ -70,7 +70,7 @@ export function readOften(view: RunView, { path, bearer }: HttpRequest, times: n
 }
 
 /** Returns a command that repeats a chat with an uncached prompt. It prints the chunks as they arrive, and then the status and the time. */
-export function probeChat(view: RunView, { key, to, path, bearer, body }: HttpRequest): string {
+export function uncachedChatCommand(view: RunView, { key, to, path, bearer, body }: HttpRequest): string {
   const { cluster } = view.ctx;
   const base = (to.kind === 'node' ? urlOf(view, to.id) : cluster.entry?.url) ?? '';
   const token = cluster.identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
@@ -87,7 +87,7 @@ export function probeChat(view: RunView, { key, to, path, bearer, body }: HttpRe
 }
 
 /** Returns a command that repeats a GET request, and prints how many bytes arrive within 10 seconds. */
-export function probeLength(view: RunView, { to, path, bearer }: HttpRequest): string {
+export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpRequest): string {
   const { entry, identities } = view.ctx.cluster;
   const base = (to.kind === 'node' ? urlOf(view, to.id) : entry?.url) ?? '';
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
@@ -95,7 +95,7 @@ export function probeLength(view: RunView, { to, path, bearer }: HttpRequest): s
 }
 
 /** Returns a command that requests one URL 4 times with its owner's token, and then without a token. */
-export function probeMisdelivery(view: RunView, owner: string | undefined, path: string): string {
+export function misdeliveryCommand(view: RunView, owner: string | undefined, path: string): string {
   const { entry, identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => id === owner)?.token;
   const address = `${path}?aisbf-check=again`;
@@ -113,26 +113,26 @@ const printingSize = (command: string): string =>
   command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code} %{size_download} bytes\\n'");
 
 /** Returns a loop that prints status and size of 20 health responses, so that malformed ones stand out. */
-export const probeHealthOften = (view: RunView, node: string): string =>
+export const healthLoopCommand = (view: RunView, node: string): string =>
   `for i in $(seq 20); do ${printingSize(curl(view, urlOf(view, node), ...healthRead(view)))}; done`;
 
 /** Returns a loop that probes a node once a second for a minute. */
-export const probeOften = (view: RunView, node: string): string =>
+export const nodeLoopCommand = (view: RunView, node: string): string =>
   `for i in $(seq 60); do ${printingStatus(curlRoot(view, node))}; sleep 1; done; # only 200 on a healthy node`;
 
 /** Returns a loop that sends `times` concurrent requests to a node. */
-export const probeAtOnce = (view: RunView, node: string, times: number): string =>
+export const concurrentRequestsCommand = (view: RunView, node: string, times: number): string =>
   `for i in $(seq ${times}); do ${printingStatus(curlRoot(view, node))} & done; wait; # some 503 here, only 200 on a healthy node`;
 
 /** Returns a loop that sends a user's token 20 times. Each request opens a new connection, which another worker may take. */
-export function probeTokenOften(view: RunView, node: string): string {
+export function tokenLoopCommand(view: RunView, node: string): string {
   const user = userIdentities(view.ctx.cluster)[0];
   const path = view.ctx.contract.userProbe(user?.username ?? '').path;
   return `for i in $(seq 20); do ${printingStatus(curl(view, urlOf(view, node), path, user?.token))}; done; # the statuses differ here, and are all the same on a healthy node`;
 }
 
 /** Returns a command that provokes a long response: a chat without a model, whose validation error echoes the whole padded body. */
-export function probeLong(view: RunView, node: string): string {
+export function longResponseCommand(view: RunView, node: string): string {
   const { cluster, contract } = view.ctx;
   const identity = [...globalIdentities(cluster), ...userIdentities(cluster)][0];
   const chat = curl(view, urlOf(view, node), contract.chatPath(identity?.username), identity?.token);
@@ -140,7 +140,7 @@ export function probeLong(view: RunView, node: string): string {
 }
 
 /** Returns the request with which the check `identities` tests whether a node accepts an identity. */
-export function probeIdentity(view: RunView, node: string, id: string): string {
+export function identityProbeCommand(view: RunView, node: string, id: string): string {
   const { cluster, contract } = view.ctx;
   const identity = cluster.identities.find((one) => one.id === id);
   const isUser = identity?.kind === 'user' && identity.username !== undefined;
@@ -149,7 +149,7 @@ export function probeIdentity(view: RunView, node: string, id: string): string {
 }
 
 /** Returns a command that resolves the host name of a node. */
-export const lookUp = (view: RunView, node: string): string =>
+export const dnsLookupCommand = (view: RunView, node: string): string =>
   `getent hosts ${quoted(new URL(urlOf(view, node) || 'http://NODE').hostname)}`;
 
 /** Returns a redis-cli command for the declared Redis. */
@@ -163,14 +163,15 @@ const toolCommand = ({ ctx: { cluster } }: RunView, ...words: readonly string[])
   ['aisbf-check', ...words, ...(cluster.file === undefined ? [] : ['--cluster', quoted(cluster.file)])].join(' ');
 
 /** Returns the `doctor` command, with the proxy option of this run. */
-export const doctorAgain = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
+export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
 
 /** Repeats the `--allow` option of this run. Without it, a new run could not show a failing completion. */
 const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
   cluster.allow.length === 0 ? [] : ['--allow', cluster.allow.join(',')];
 
 /** Returns the `gate` command with the options of this run. */
-export const gateAgain = (view: RunView): string => toolCommand(view, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
+export const rerunGateCommand = (view: RunView): string =>
+  toolCommand(view, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
 
 /** The filters that narrow a run. An empty selection runs everything. */
 export interface Selection {
@@ -180,7 +181,7 @@ export interface Selection {
 }
 
 /** Returns the `diagnose` command for a selection, with the permissions of this run. */
-export function diagnoseAgain(view: RunView, { checks, identity, spec }: Selection): string {
+export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
   const narrowed = [
     ...(checks === undefined ? [] : ['--check', checks.join(',')]),
     ...(identity === undefined ? [] : ['--identity', quoted(identity)]),
@@ -197,11 +198,11 @@ export function diagnoseAgain(view: RunView, { checks, identity, spec }: Selecti
 }
 
 /** Returns a command that lists the first Redis keys that match a pattern. */
-export const scanKeys = (view: RunView, pattern: string): string =>
+export const scanKeysCommand = (view: RunView, pattern: string): string =>
   redisCli(view, `--scan --pattern ${quoted(pattern)} --count 100 | head`);
 
 /** Returns a command that prints the certificate of a test case's target: a node, the balancer, or a neighbouring environment named by `part`. */
-export function showCertificate({ ctx: { cluster } }: RunView, { node, entry, part }: TestCase): string {
+export function showCertificateCommand({ ctx: { cluster } }: RunView, { node, entry, part }: TestCase): string {
   const neighbour = cluster.neighbours.find(({ name }) => name === part)?.probe;
   const targetWithoutNode = entry === 'balancer' ? cluster.entry : neighbour;
   const target = node === undefined ? targetWithoutNode : cluster.nodes.find(({ id }) => id === node);

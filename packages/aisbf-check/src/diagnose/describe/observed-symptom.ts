@@ -1,6 +1,6 @@
 import { httpExchanges } from '../../contracts/exchange.js';
-import { cameLate, observationsOf } from '../../judge/observer/timing-failures.js';
-import { casesNamed, casesOf, failed, nodesOf, passed, unique } from '../../judge/result-queries.js';
+import { failedOnlyByTiming, observationsOf } from '../../judge/observer/timing-failures.js';
+import { casesOfCheck, casesWithIds, isFailedCase, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect, Symptom } from '../../model/finding.js';
 import { involvesSuspects } from '../facts/factors.js';
@@ -13,7 +13,7 @@ import type { Claim } from '../rule.js';
 function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean {
   const suspectedNodes = suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
   if (suspectedNodes.length === 0) return suspects.some(({ factor }) => factor === 'entry');
-  return suspects.length === suspectedNodes.length && nodesOf(view).every((node) => suspectedNodes.includes(node));
+  return suspects.length === suspectedNodes.length && probedNodesOf(view).every((node) => suspectedNodes.includes(node));
 }
 
 /** Whether a test sent several requests to its address, of which some succeeded and some did not. */
@@ -27,8 +27,8 @@ function failedInPart(view: RunView, testCase: JudgedCase): boolean {
 
 /** True if, in the checks that have these failures, at least one request that involves the suspects succeeded. */
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
-  const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOf(view, check));
-  return tests.some((testCase) => involvesSuspects(testCase, suspects) && (passed(testCase) || failedInPart(view, testCase)));
+  const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOfCheck(view, check));
+  return tests.some((testCase) => involvesSuspects(testCase, suspects) && (isPassedCase(testCase) || failedInPart(view, testCase)));
 }
 
 /**
@@ -36,9 +36,9 @@ function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: r
  * Only "every other request fails" is verified: the run must have both failures and successes.
  */
 export function observedSymptom(view: RunView, { finding: { symptom, culprits: suspects }, explains }: Claim): Symptom | null {
-  const failures = casesNamed(view, explains).filter(failed);
+  const failures = casesWithIds(view, explains).filter(isFailedCase);
   if (symptom !== 'every-other-request-fails' || failures.length === 0) return symptom;
-  const areOnlyLate = failures.every(cameLate);
+  const areOnlyLate = failures.every(failedOnlyByTiming);
   const allFail = standsInEveryPath(view, suspects) && !someSucceed(view, failures, suspects);
   return areOnlyLate || allFail ? null : symptom;
 }

@@ -1,4 +1,4 @@
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
@@ -11,7 +11,7 @@ const WITHOUT_TEXT = {
 } as const;
 
 /** Quotes the most frequent of these responses: `7 x HTTP 502 "502 Bad Gateway" (server: nginx)`. */
-export function quoteResponses(exchanges: readonly Responded[]): string {
+export function quoteResponses(exchanges: readonly ExchangeWithResponse[]): string {
   const response = mostFrequentResponse(exchanges);
   if (response === undefined) return '';
   const { count, status, body, quotation, server } = response;

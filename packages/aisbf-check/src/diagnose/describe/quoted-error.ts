@@ -1,9 +1,9 @@
 import { omit, partition } from 'es-toolkit';
-import type { Responded } from '../../contracts/exchange.js';
-import { casesNamed, failed, unique } from '../../judge/result-queries.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
-import { errorTextOf, prevailingClass, type QuotedErrorClass, quotedStatusIn } from '../facts/error-classes.js';
+import { errorTextOf, majorityErrorClass, type QuotedErrorClass, quotedStatusIn } from '../facts/error-classes.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { definitionOf } from '../findings/catalogue.js';
@@ -17,8 +17,8 @@ import { quoteResponses } from './quote-responses.js';
  * Returns the error responses of the failed test cases that support a claim. A provider that fails its first direct chats has all its test
  * cases skipped, so the errors of those chats are the fallback.
  */
-function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly Responded[] {
-  const errorsOfCases = errorResponsesOf(view, casesNamed(view, restsOn ?? explains).filter(failed));
+function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly ExchangeWithResponse[] {
+  const errorsOfCases = errorResponsesOf(view, casesWithIds(view, restsOn ?? explains).filter(isFailedCase));
   if (errorsOfCases.length > 0) return errorsOfCases;
   const suspected = (kind: FactorName): readonly string[] =>
     finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level: name }) => name);
@@ -35,11 +35,11 @@ function commonName(names: readonly (string | undefined)[]): string | undefined 
 }
 
 /** True if the nodes only relay a status that a provider returned. A proxy error never counts: the nodes' own outbound proxy returns it. */
-const areRelayed = (id: QuotedErrorClass, errors: readonly Responded[]): boolean =>
+const areRelayed = (id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): boolean =>
   id !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
 /** Names who called whom, and who wrote the error message, for use in the advice. */
-function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties {
+function partiesOf(id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
   const provider = commonName(errors.map(({ request }) => request.factors.provider));
   const target = 'the host in the error';
@@ -62,7 +62,7 @@ function partiesOf(id: QuotedErrorClass, errors: readonly Responded[]): Parties 
 }
 
 /** Moves the facts that quote the error to the front, or adds such a fact. Reports show only the first few facts. */
-function withQuotationFirst(facts: readonly string[], errors: readonly Responded[]): readonly string[] {
+function withQuotationFirst(facts: readonly string[], errors: readonly ExchangeWithResponse[]): readonly string[] {
   const quotation = mostFrequentResponse(errors)?.quotation ?? '';
   const [quoting, others] = partition(facts, (line) => line.includes(quotation));
   return [...(quoting.length > 0 ? quoting : [`responses: ${quoteResponses(errors)}`]), ...others];
@@ -75,7 +75,7 @@ function withQuotationFirst(facts: readonly string[], errors: readonly Responded
 export function withQuotedError(view: RunView, claim: Claim): Claim {
   if (definitionOf(claim.finding.id).followsQuotedError !== true) return claim;
   const allErrors = errorsOf(view, claim);
-  const prevailing = prevailingClass(allErrors);
+  const prevailing = majorityErrorClass(allErrors);
   if (prevailing === undefined) return claim;
   const { id, errors } = prevailing;
   const { firstCheck, likely, isInfrastructure } = ERROR_ADVICE[id];

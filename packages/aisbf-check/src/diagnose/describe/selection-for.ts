@@ -1,4 +1,4 @@
-import { casesNamed, failed, unique } from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
@@ -32,7 +32,7 @@ const suspectsKey = ({ finding }: Claim): string =>
 
 /** Returns the checks of these test cases, sorted by their number of failures, highest first. */
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
-  const relevant = cases.some(failed) ? cases.filter(failed) : cases;
+  const relevant = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
   const count = (check: string): number => relevant.filter(({ cell }) => cell.check === check).length;
   return unique(relevant.map(({ cell }) => cell.check)).toSorted((a, b) => count(b) - count(a));
 }
@@ -44,7 +44,7 @@ function checksOf(cases: readonly JudgedCase[]): readonly string[] {
  * @param claimsIn diagnoses the run again with only the selected test cases
  */
 export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: Selection) => readonly Claim[]): Selection {
-  const checks = checksOf(casesNamed(view, claim.explains));
+  const checks = checksOf(casesWithIds(view, claim.explains));
   const [suspect, another] = claim.finding.culprits;
   // If one identity is the only suspect, the run can be narrowed to that identity too.
   const identity = suspect?.factor === 'identity' && another === undefined ? suspect.level : undefined;

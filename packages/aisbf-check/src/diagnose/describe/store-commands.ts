@@ -13,7 +13,7 @@ function sqlLiteral(value: SqlValue): string {
 }
 
 /** Returns a statement on one line, with its parameters filled in. A token is replaced with a placeholder. */
-export function statementOf({ sql, params }: SqlRequest): string {
+export function sqlTextOf({ sql, params }: SqlRequest): string {
   const values = params.values();
   const text = sql.replaceAll('?', () => {
     const next = values.next();

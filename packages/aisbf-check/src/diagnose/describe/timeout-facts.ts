@@ -1,7 +1,7 @@
 import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import type { Timeout } from '../../cluster-file/timeouts.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
-import { casesNamed, unique } from '../../judge/result-queries.js';
+import { casesWithIds, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -33,7 +33,7 @@ function callsOfSuspects({ seen: observations }: RunView, { finding }: Claim): r
 
 /** Adds the time limits that the probes of a claim exceeded. Each limit is shown with the key of the cluster file that sets it. */
 export function withTimeouts(view: RunView, claim: Claim): Claim {
-  const evidence = casesNamed(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
+  const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
     const timeout = exceededTimeout(view, observation);
     return timeout === undefined ? [] : { ...timeout, waitedFully: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };

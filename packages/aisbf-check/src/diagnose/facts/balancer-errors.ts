@@ -1,7 +1,7 @@
 import { median } from 'es-toolkit';
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import type { RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
@@ -10,7 +10,7 @@ import { exchangesWith } from './gateway-responses.js';
 // Classifies the errors and redirects of the load balancer. The `reading` of an exchange is its parsed response.
 
 /** A wait that is shorter than this is not taken for a timeout. */
-export const MIN_LIMIT_MS = 100;
+export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;
 
 /** This many responses are needed to show that the wait is constant. */
 const MIN_WAITS = 3;
@@ -19,17 +19,17 @@ const MIN_WAITS = 3;
 const MAX_WAIT_RATIO = 1.5;
 
 /** True if the balancer says that it has no node for the request. No node has received that request. */
-export const saysNoUpstream = ({ reading: { words: message } }: Responded): boolean => NO_UPSTREAM.test(message);
+export const saysNoUpstream = ({ reading: { words: message } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(message);
 
 /** Returns how long the balancer waits before it reports that it has no node, if that time is about constant. */
-export function constantWaitMs(errors: readonly Responded[]): number | undefined {
+export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
   if (waitsMs.length < MIN_WAITS) return undefined;
   const [shortest, usual] = [Math.min(...waitsMs), median(waitsMs)];
-  return shortest >= MIN_LIMIT_MS && usual <= MAX_WAIT_RATIO * shortest ? Math.round(usual) : undefined;
+  return shortest >= MIN_TIMEOUT_LIKE_WAIT_MS && usual <= MAX_WAIT_RATIO * shortest ? Math.round(usual) : undefined;
 }
 
-export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' | 'no-upstream-after-wait' =>
+export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no-upstream' | 'no-upstream-after-wait' =>
   constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
@@ -39,7 +39,10 @@ export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-
  * Classifies the balancer's errors by their most frequent response, or else by which requests fail.
  * @param scope which requests fail, if others succeed
  */
-export function classifyBalancerErrors(errors: readonly Responded[], scope: FailureScope | undefined): BalancerError | undefined {
+export function classifyBalancerErrors(
+  errors: readonly ExchangeWithResponse[],
+  scope: FailureScope | undefined,
+): BalancerError | undefined {
   const response = mostFrequentResponse(errors);
   const quotation = response?.quotation;
   if (response?.status === 404) return 'unknown-path';
@@ -64,7 +67,7 @@ export interface Redirect {
 }
 
 /** Returns the target of the balancer's redirects, if it redirects every request. */
-export const balancerRedirect = oncePer((view: RunView): Redirect | undefined => {
+export const balancerRedirect = memoizePerObject((view: RunView): Redirect | undefined => {
   const exchanges = exchangesWith(view, 'balancer');
   // Only a path other than the root shows whether the redirect keeps the path.
   const example = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0];

@@ -1,6 +1,6 @@
 import { isPlainObject, uniqBy } from 'es-toolkit';
-import { readResponse } from '../../contracts/reading.js';
-import { groupedBy, hasCode, nodesOf, unique } from '../../judge/result-queries.js';
+import { interpretResponse } from '../../contracts/reading.js';
+import { groupedBy, hasCode, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
@@ -38,7 +38,7 @@ export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation
 
 /** True if these requests went to more than one target, so that their symptom is not specific to one node. One is enough in a 1-node cluster. */
 export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
-  observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, nodesOf(view).length);
+  observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, probedNodesOf(view).length);
 
 /** A provider that was slow in every call, and during whose calls the nodes served no other request. */
 export interface BlockingProvider {
@@ -55,7 +55,7 @@ const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind 
  */
 function measuresProvider({ question, outcome }: HttpObservation): boolean {
   if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
-  return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : readResponse(question, outcome).meaning.code === 'completed';
+  return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : interpretResponse(question, outcome).meaning.code === 'completed';
 }
 
 const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);

@@ -1,17 +1,17 @@
 import {
   balancerChats,
-  failed,
+  balancerReadsCase,
+  dataString,
   failedWith,
   identityOf,
+  isFailedCase,
   isOfCheck,
   isUser,
-  refusedAs,
-  responsesCase,
-  text,
+  wasRejectedAs,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
-import { isBlocked } from './consequences.js';
+import { memoizePerObject } from '../../model/once.js';
+import { isBlockedByOtherFailure } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
 // Predicates that classify a single test case by what it tests and how it failed. The `cell` of a test case holds its identifying fields,
@@ -35,28 +35,28 @@ export const userTokenProbes = (view: RunView, cases: readonly JudgedCase[]): re
   cases.filter((testCase) => isTokenProbe(testCase) && isUserCase(view, testCase));
 
 /** True for the test case that sums up many reads through the balancer. */
-export const isBalancerReads = ({ cell }: JudgedCase): boolean => cell.part === 'answers';
+export const isBalancerReadsCase = ({ cell }: JudgedCase): boolean => cell.part === 'answers';
 
 /** True if the test case checks that the balancer sends requests to a node. */
-export const isBalancerReach = ({ cell }: JudgedCase): boolean => cell.part === 'reach';
+export const isBalancerReachCase = ({ cell }: JudgedCase): boolean => cell.part === 'reach';
 
 /** Returns the test cases of the traffic through the balancer: the chats, and the one test case that sums up the reads. */
-export const balancerTraffic = oncePer((view: RunView): ReadonlySet<JudgedCase> => {
+export const balancerTrafficCases = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
   const chats = balancerChats(view);
-  const reads = responsesCase(view);
+  const reads = balancerReadsCase(view);
   return new Set(reads === undefined ? chats : [...chats, reads]);
 });
 
 export const isCacheRead = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-cache') && testCase.cell.part === 'read';
 
-export const isUnknownToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'unknown-token');
+export const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'unknown-token');
 
 export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
 /** A test case is blocked if another failure kept it from reaching a result. */
-export const isFailedOrBlocked = (testCase: JudgedCase): boolean => failed(testCase) || isBlocked(testCase);
+export const isFailedOrBlocked = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
 
 /** True if some node that checks tokens accepts the identity of the test case. */
 export const hasAcceptedIdentity = (view: RunView, { cell }: JudgedCase): boolean => acceptedIdentities(view).has(cell.identity ?? '');
 
-export const providerOf = (testCase: JudgedCase): string | undefined => testCase.factors.provider ?? text(testCase, 'provider');
+export const providerOf = (testCase: JudgedCase): string | undefined => testCase.factors.provider ?? dataString(testCase, 'provider');

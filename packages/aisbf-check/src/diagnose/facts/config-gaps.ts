@@ -1,7 +1,7 @@
 import { groupBy } from 'es-toolkit';
-import { directChatsOn, passed, unique } from '../../judge/result-queries.js';
+import { directChatsOn, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { type ConfigItem, declaredItems, itemName, type NodeListings, nodeListings, stateOn } from './node-listings.js';
+import { type ConfigItem, declaredItems, itemName, itemStateIn, type NodeListings, nodeListings } from './node-listings.js';
 
 // Finds configuration that only some nodes have. An item is a provider, a rotation (a group of providers) or an autoselect (a group of
 // rotations). The members of a rotation or autoselect are the items in that group.
@@ -20,7 +20,7 @@ export interface ConfigGap {
 
 /** Returns the item and, recursively, its members as this node lists them. Members that only other nodes list are not needed here. */
 function neededOn(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
-  if (item.kind === 'provider' || stateOn(listings, item) !== 'usable') return [item];
+  if (item.kind === 'provider' || itemStateIn(listings, item) !== 'usable') return [item];
   if (item.kind === 'rotation')
     return [item, ...(listings.rotations.get(item.id) ?? []).map(({ provider }): ConfigItem => ({ kind: 'provider', id: provider }))];
   const rotations = listings.autoselects.get(item.id)?.rotations ?? [];
@@ -36,10 +36,11 @@ interface MissingItem {
 
 function missingItemsOn(view: RunView, listings: NodeListings): readonly MissingItem[] {
   const { node } = listings;
-  const hasCompleted = (route: string): boolean => directChatsOn(view, node).some((chat) => chat.cell.route === route && passed(chat));
+  const hasCompleted = (route: string): boolean =>
+    directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
   return declaredItems(view).flatMap(({ route, item: called }) =>
     neededOn(listings, called).flatMap((item) => {
-      const state = stateOn(listings, item);
+      const state = itemStateIn(listings, item);
       // A completed chat proves that the called item exists. It proves nothing about a member, which the node may have skipped.
       const isProvenToExist = item === called && hasCompleted(route);
       const isLacking = (state === 'missing' || state === 'empty') && !isProvenToExist;
@@ -56,7 +57,7 @@ function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly Co
   // Nodes show members only to a global token. Without one, a node that lists the item counts as having it.
   const states = isEmpty ? ['usable'] : ['usable', 'listed'];
   const having = nodeListings(view)
-    .filter((listings) => states.includes(stateOn(listings, first.item)))
+    .filter((listings) => states.includes(itemStateIn(listings, first.item)))
     .map(({ node }) => node);
   if (having.length === 0) return [];
   return [

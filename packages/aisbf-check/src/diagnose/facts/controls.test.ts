@@ -5,7 +5,7 @@ import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, instead, type Where } from '../../../testing/stored/edits.js';
 import type { Factors } from '../../model/probe-request.js';
-import { controlsOf } from './controls.js';
+import { providerControlsOf } from './controls.js';
 
 /** Returns the providers that count as failing when these chats return a provider's error. */
 function failingWhere(where: (factors: Factors) => boolean): readonly string[] {
@@ -15,7 +15,7 @@ function failingWhere(where: (factors: Factors) => boolean): readonly string[] {
     edits: [instead(chats, answered(500, { detail: 'Connection error.' }))],
   });
   expect(view.cells.some(({ verdict }) => verdict.code === 'upstream-failed')).toBe(true);
-  const failing = controlsOf(view).filter(({ outcome }) => typeof outcome === 'object');
+  const failing = providerControlsOf(view).filter(({ outcome }) => typeof outcome === 'object');
   return [...new Set(failing.map(({ provider }) => provider))];
 }
 
@@ -51,7 +51,7 @@ test.each([
       [{ ...testCase, verdict: { ...testCase.verdict, code } }],
       [{ ...observed(chat), outcome: lost, durationMs: 11_000 }],
     );
-    const failing = controlsOf(view).filter(({ outcome }) => typeof outcome === 'object');
+    const failing = providerControlsOf(view).filter(({ outcome }) => typeof outcome === 'object');
     expect(failing.map(({ provider }) => provider)).toEqual(expected);
   },
 );

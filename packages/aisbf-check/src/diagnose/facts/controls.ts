@@ -1,22 +1,22 @@
-import { type ResponseReading, readResponse } from '../../contracts/reading.js';
+import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
 import {
-  casesOf,
+  casesOfCheck,
+  dataString,
   directChats,
   groupedBy,
   hasCode,
+  isConclusive,
   isNodesOwnError,
+  isPassedCase,
   isUser,
-  judged,
-  passed,
   providersOf,
   type ResultCode,
-  text,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { classifyError, errorTextOf, quotedStatusIn } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
@@ -67,7 +67,7 @@ function controlTargetOf({ question: request }: Observation): ControlTarget | un
 
 function observedOutcome({ question: request, outcome }: Observation): Control['outcome'] | undefined {
   if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
-  return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(readResponse(request, outcome)) : undefined;
+  return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(request, outcome)) : undefined;
 }
 
 /** The result codes that a provider can cause. */
@@ -102,10 +102,10 @@ function quotesProvider(view: RunView, chat: JudgedCase): boolean {
  * against a provider. Users are also considered as a group, because they all depend on the database. The set is empty if broken providers
  * explain all those failures.
  */
-const alwaysFailingIdentities = oncePer((view: RunView): ReadonlySet<string> => {
-  const chats = directChats(view).filter((testCase) => judged(testCase) && testCase.cell.identity !== undefined);
-  const passing = new Set(chats.filter(passed).map(({ cell }) => cell.identity));
-  const working = new Set(chats.filter(passed).flatMap(providersOf));
+const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  const chats = directChats(view).filter((testCase) => isConclusive(testCase) && testCase.cell.identity !== undefined);
+  const passing = new Set(chats.filter(isPassedCase).map(({ cell }) => cell.identity));
+  const working = new Set(chats.filter(isPassedCase).flatMap(providersOf));
   const failedAtBrokenProvider = (chat: JudgedCase): boolean =>
     quotesProvider(view, chat) && !providersOf(chat).some((provider) => working.has(provider));
   const failsOnlyAtBrokenProviders = (id: string): boolean =>
@@ -122,11 +122,11 @@ const alwaysFailingIdentities = oncePer((view: RunView): ReadonlySet<string> => 
 });
 
 /** Returns all controls of a run. Test cases are preferred, because they also check the route's expectations; recorded requests fill the gaps. */
-export const controlsOf = oncePer((view: RunView): readonly Control[] => {
+export const providerControlsOf = memoizePerObject((view: RunView): readonly Control[] => {
   const fromCases = directChats(view).flatMap((testCase): readonly Control[] => {
-    const provider = testCase.factors.provider ?? text(testCase, 'provider');
+    const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
     const { status, code } = testCase.verdict;
-    const kind = text(testCase, 'kind');
+    const kind = dataString(testCase, 'kind');
     if (testCase.cell.node === undefined || provider === undefined || kind === 'rotation' || kind === 'autoselect') return [];
     if (alwaysFailingIdentities(view).has(testCase.cell.identity ?? '')) return [];
     const target = { node: testCase.cell.node, provider };
@@ -135,8 +135,8 @@ export const controlsOf = oncePer((view: RunView): readonly Control[] => {
     // A provider is blamed only if it was called, and not for errors of the node or of a proxy in front of it.
     if (status !== 'fail' || !isProviderCode(code) || code === 'gateway-error' || isNodesOwnError(testCase)) return [];
     // A node reports a provider's failure in a response, so a broken connection is the node's fault.
-    if (code === 'no-answer' && !isTimeout(text(testCase, 'class') ?? '')) return [];
-    const by = text(testCase, 'by');
+    if (code === 'no-answer' && !isTimeout(dataString(testCase, 'class') ?? '')) return [];
+    const by = dataString(testCase, 'by');
     return by === 'client' ? [] : [{ ...target, outcome: by === undefined ? { code } : { code, by } }];
   });
   const known = new Set(fromCases.map(targetKey));
@@ -156,11 +156,11 @@ export const controlsOf = oncePer((view: RunView): readonly Control[] => {
 
 /** Returns the streaming test cases as controls, if they passed or failed in a way that a provider can cause. */
 export const streamControlsOf = (view: RunView): readonly Control[] =>
-  casesOf(view, 'streaming').flatMap((testCase): readonly Control[] => {
+  casesOfCheck(view, 'streaming').flatMap((testCase): readonly Control[] => {
     const { node, entry } = testCase.cell;
-    const provider = testCase.factors.provider ?? text(testCase, 'provider');
+    const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
     if (node === undefined || entry !== 'direct' || provider === undefined) return [];
-    if (passed(testCase)) return [{ node, provider, outcome: 'ok' }];
+    if (isPassedCase(testCase)) return [{ node, provider, outcome: 'ok' }];
     const { status, code } = testCase.verdict;
     return status === 'fail' && isProviderCode(code) ? [{ node, provider, outcome: { code } }] : [];
   });

@@ -1,20 +1,20 @@
 import { readStream } from '../../contracts/event-stream.js';
-import type { Responded } from '../../contracts/exchange.js';
-import { failedWith, texts } from '../../judge/result-queries.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { dataStrings, failedWith } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 /** These defects mean that only the end of a stream is missing. */
 const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator'];
 
-const isStream = ({ http }: Responded): boolean =>
+const isStream = ({ http }: ExchangeWithResponse): boolean =>
   http.status === 200 && http.headers['content-type']?.startsWith('text/event-stream') === true;
 
 /** True if the test case failed because a well-formed stream was truncated. */
 export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
   // `garbage` is the result code for a malformed response.
   if (!failedWith(testCase, 'garbage')) return false;
-  const defects = texts(testCase, 'defects');
+  const defects = dataStrings(testCase, 'defects');
   if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));
   // The check recorded no defects, so the response itself is parsed.
   const exchange = decisiveExchange(view, testCase);

@@ -62,7 +62,7 @@ function classOf(error: Exchange): QuotedErrorClass | undefined {
 }
 
 /** Returns the class that most of the specific (not vague) errors have, with those errors. Returns undefined if no class has a majority. */
-export function prevailingClass<Error extends Exchange>(
+export function majorityErrorClass<Error extends Exchange>(
   errors: readonly Error[],
 ): { readonly id: QuotedErrorClass; readonly errors: readonly Error[] } | undefined {
   const specific = errors.filter((error) => !VAGUE_MESSAGE.test(errorTextOf(error)));

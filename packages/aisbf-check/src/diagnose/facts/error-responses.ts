@@ -1,9 +1,9 @@
 import { maxBy } from 'es-toolkit';
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { shortened } from '../../model/shortened.js';
-import { errorTextOf, prevailingClass } from './error-classes.js';
+import { shortenInMiddle } from '../../model/shortened.js';
+import { errorTextOf, majorityErrorClass } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 // Selects and shortens the error responses that findings quote.
@@ -24,27 +24,29 @@ export interface QuotedResponse {
   readonly server: string | undefined;
 }
 
-function quote(exchange: Responded): QuotedResponse {
+function quote(exchange: ExchangeWithResponse): QuotedResponse {
   const { status, body, headers } = exchange.http;
   const response = { status, server: headers['server'] };
   if (body.startsWith(GZIP_SIGNATURE)) return { ...response, body: 'compressed' };
   // A single replacement character may be a character that was cut in two.
   const replacements = body.slice(0, MAX_QUOTATION_LENGTH).split(REPLACEMENT_CHARACTER).length - 1;
   if (replacements > 1) return { ...response, body: 'binary' };
-  const quotation = shortened(errorTextOf(exchange), MAX_QUOTATION_LENGTH);
+  const quotation = shortenInMiddle(errorTextOf(exchange), MAX_QUOTATION_LENGTH);
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
 
 /** Returns the most frequent response and its count. Errors that name a cause are preferred to vague ones, and the earliest wins a tie. */
-export function mostFrequentResponse(exchanges: readonly Responded[]): (QuotedResponse & { readonly count: number }) | undefined {
-  const preferred = prevailingClass(exchanges)?.errors ?? exchanges;
+export function mostFrequentResponse(
+  exchanges: readonly ExchangeWithResponse[],
+): (QuotedResponse & { readonly count: number }) | undefined {
+  const preferred = majorityErrorClass(exchanges)?.errors ?? exchanges;
   const groups = groupedBy(preferred.map(quote), (response) => JSON.stringify(response));
   const largest = maxBy([...groups.values()], (group) => group.length);
   return largest?.[0] && { ...largest[0], count: largest.length };
 }
 
 /** Returns the response that decided each test case, if it is an error or could not be parsed. */
-export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly Responded[] =>
+export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ExchangeWithResponse[] =>
   cases.flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
     if (exchange === undefined) return [];

@@ -1,4 +1,4 @@
-import { providersOf, servedNode, text, texts } from '../../judge/result-queries.js';
+import { dataString, dataStrings, providersOf, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -18,7 +18,7 @@ const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything']
 
 /** Returns the node on which the steps of a user-written test (spec) failed, if there is exactly one. The test may have begun on another node. */
 function onlyFailingNode(testCase: JudgedCase): string | undefined {
-  const [target, another] = texts(testCase, 'failedOn');
+  const [target, another] = dataStrings(testCase, 'failedOn');
   return another === undefined && target !== 'balancer' ? target : undefined;
 }
 
@@ -27,7 +27,7 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
   const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
     case 'node':
-      return toList(text(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servedNode(testCase));
+      return toList(dataString(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servingNodeOf(testCase));
     case 'identity':
       return toList(testCase.cell.identity);
     case 'route':
@@ -43,7 +43,7 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
     case 'environment': {
       const { part } = testCase.cell;
       const isAboutAll = part !== undefined && PARTS_ABOUT_ALL_ENVIRONMENTS.includes(part);
-      return toList(text(testCase, 'environment') ?? (isAboutAll ? undefined : part));
+      return toList(dataString(testCase, 'environment') ?? (isAboutAll ? undefined : part));
     }
     default:
       return ['*'];
@@ -79,7 +79,7 @@ const nameFields = ['check', 'node', 'identity', 'route', 'entry', 'part', 'vant
 export type NameField = (typeof nameFields)[number];
 
 /** Returns the identifying fields of a test case that do not depend on the suspects. Test cases that agree in these are comparable. */
-export function fieldsWithout(suspects: readonly Suspect[]): readonly NameField[] {
+export function fieldsIndependentOf(suspects: readonly Suspect[]): readonly NameField[] {
   const dropped = new Set(suspects.flatMap((suspect) => FIELDS_BY_FACTOR[suspect.factor] ?? []));
   return nameFields.filter((field) => !dropped.has(field));
 }

@@ -1,5 +1,5 @@
-import { readResponse } from '../../contracts/reading.js';
-import { failed, passed } from '../../judge/result-queries.js';
+import { interpretResponse } from '../../contracts/reading.js';
+import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
@@ -14,7 +14,7 @@ function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
   if (outcome.answer.status >= 500) return true;
   if (question.chat === undefined) return false;
-  const { code, reachedProvider } = readResponse(question, outcome).meaning;
+  const { code, reachedProvider } = interpretResponse(question, outcome).meaning;
   return reachedProvider && code !== 'completed';
 }
 
@@ -55,7 +55,7 @@ export function unreportedFailures(view: RunView, { findings, explained }: Diagn
   );
   if (failures.length === 0) return [];
   const isReported = (testCase: JudgedCase): boolean =>
-    failed(testCase) || explained.has(testCase.id) || (passed(testCase) && expectsErrorStatus(view, testCase.cell.route));
+    isFailedCase(testCase) || explained.has(testCase.id) || (isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route));
   const reported = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
   const suspects = findings.flatMap(({ culprits }) => culprits);
   return failures.filter((failure) => !reported.has(failure.question.key) && !suspects.some((suspect) => concerns(suspect, failure)));

@@ -1,61 +1,62 @@
 import { maxBy } from 'es-toolkit';
-import { casesNamed, failed, failedWith, text } from '../../judge/result-queries.js';
+import { casesWithIds, dataString, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { Component } from '../../model/path.js';
 import { PATTERN_NAMES, type PatternName } from '../../model/pattern-name.js';
 import { describeFailures } from '../../patterns/describe-failures.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failuresIn } from '../../patterns/sample.js';
-import { type Series, seriesOf } from '../../patterns/series.js';
+import { groupRequestsBySite, type RequestSeries } from '../../patterns/series.js';
 import type { Claim } from '../rule.js';
 
 // Finds the pattern in which requests fail, such as `always` or `outages`. A series holds the requests (`samples`) that passed one `site`.
 // A site is a list of components: a single one such as a node, or the 2 ends of a link such as a node and MySQL.
 
 /** The key is the run's collection of responses (`seen`), which filtered views of the same run share. */
-const seriesCache = new WeakMap<RunView['seen'], readonly Series[]>();
+const seriesCache = new WeakMap<RunView['seen'], readonly RequestSeries[]>();
 
 /** Returns the requests of a run as one series for each component and link. */
-export function seriesIn({ seen, ctx }: RunView): readonly Series[] {
-  const series = seriesCache.get(seen) ?? seriesOf([...seen.all()], ctx.cluster);
+export function requestSeriesOfRun({ seen, ctx }: RunView): readonly RequestSeries[] {
+  const series = seriesCache.get(seen) ?? groupRequestsBySite([...seen.all()], ctx.cluster);
   seriesCache.set(seen, series);
   return series;
 }
 
-export const seriesAt = (view: RunView, kind: Component['kind'], id: string | undefined): Series | undefined =>
-  seriesIn(view).find(({ site }) => site.length === 1 && site[0].kind === kind && site[0].id === id);
+export const requestSeriesOfComponent = (view: RunView, kind: Component['kind'], id: string | undefined): RequestSeries | undefined =>
+  requestSeriesOfRun(view).find(({ site }) => site.length === 1 && site[0].kind === kind && site[0].id === id);
 
-export const patternOfSeries = oncePer(({ samples }: Series) => failurePatternOf(samples));
+export const patternOfSeries = memoizePerObject(({ samples }: RequestSeries) => failurePatternOf(samples));
 
 /** Returns the pattern in which the requests of a component fail, if there is one. */
-export function patternAt(view: RunView, kind: Component['kind'], id: string | undefined): PatternName | undefined {
-  const series = seriesAt(view, kind, id);
+export function failurePatternAt(view: RunView, kind: Component['kind'], id: string | undefined): PatternName | undefined {
+  const series = requestSeriesOfComponent(view, kind, id);
   return series && patternOfSeries(series)?.pattern;
 }
 
-const failedKeys = oncePer(({ samples }: Series) => new Set(failuresIn(samples).map(({ key }) => key)));
+const failedKeys = memoizePerObject(({ samples }: RequestSeries) => new Set(failuresIn(samples).map(({ key }) => key)));
 
 /** True if the result of the test case is based on a failed request of the series. */
-export const restsOn = ({ verdict }: JudgedCase, series: Series): boolean => verdict.evidence.some((key) => failedKeys(series).has(key));
+export const isBasedOnFailureIn = ({ verdict }: JudgedCase, series: RequestSeries): boolean =>
+  verdict.evidence.some((key) => failedKeys(series).has(key));
 
 /** Maps each kind of component to the kind (`factor`) that it has as a suspect. */
 const FACTORS = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
 
 /** Returns the suspects for a series. For a link to a store only the node is a suspect, because the store serves the other nodes. */
-export const suspectsAt = ({ site }: Series): readonly Suspect[] =>
+export const suspectsOfSeries = ({ site }: RequestSeries): readonly Suspect[] =>
   site.filter(({ kind }, index) => index === 0 || kind !== 'store').map(({ kind, id }) => ({ factor: FACTORS[kind], level: id }));
 
 /** True if the proposed finding blames all suspects of the series. */
-export const isNamedBy = ({ finding: { culprits } }: Claim, series: Series): boolean =>
-  suspectsAt(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
+export const blamesSuspectsOf = ({ finding: { culprits } }: Claim, series: RequestSeries): boolean =>
+  suspectsOfSeries(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
 
 /** Returns the pattern that a check derived from timings or contents, which failed requests cannot reveal. */
 function concludedBy(testCase: JudgedCase): PatternName | undefined {
-  if (text(testCase, 'pattern') === 'size') return 'by-size';
-  if (text(testCase, 'pattern') === 'workers' && text(testCase, 'differsIn') !== 'errors') return 'by-worker';
-  const named = text(testCase, 'delay') ?? text(testCase, 'failurePattern');
+  if (dataString(testCase, 'pattern') === 'size') return 'by-size';
+  if (dataString(testCase, 'pattern') === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
+  const named = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
   return PATTERN_NAMES.find((name) => name === named) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
 }
 
@@ -65,22 +66,22 @@ const MIN_FAILURES_TO_DESCRIBE = 3;
 const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
 
 /** Adds the failure pattern of its suspects (such as `always` or `by-size`) to a claim, which is a proposed finding. */
-export function withPattern(view: RunView, claim: Claim): Claim {
+export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const { finding } = claim;
-  const cases = casesNamed(view, claim.explains);
-  const failedCases = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
+  const cases = casesWithIds(view, claim.explains);
+  const failedCases = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
   const concluded = failedCases.flatMap((testCase) => concludedBy(testCase) ?? []);
   // A pattern that the checks themselves found wins, if at least half of the failures have one.
   if (concluded[0] !== undefined && concluded.length >= failedCases.length / 2)
     return { ...claim, finding: { ...finding, pattern: concluded[0] } };
   const blamesWholeCluster = finding.culprits.every(({ factor }) => factor === 'everything');
-  const isAtSuspects = (candidate: Series): boolean =>
-    blamesWholeCluster ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate);
-  const relevantSeries = seriesIn(view).filter(
-    (candidate) => isAtSuspects(candidate) && cases.some((testCase) => restsOn(testCase, candidate)),
+  const isAtSuspects = (candidate: RequestSeries): boolean =>
+    blamesWholeCluster ? candidate.site.at(-1)?.kind === 'node' : blamesSuspectsOf(claim, candidate);
+  const relevantSeries = requestSeriesOfRun(view).filter(
+    (candidate) => isAtSuspects(candidate) && cases.some((testCase) => isBasedOnFailureIn(testCase, candidate)),
   );
   // A link between 2 suspects is the most specific site. Otherwise the series with the most failures is used.
-  const link = blamesWholeCluster ? undefined : relevantSeries.find((candidate) => suspectsAt(candidate).length > 1);
+  const link = blamesWholeCluster ? undefined : relevantSeries.find((candidate) => suspectsOfSeries(candidate).length > 1);
   const series = link ?? maxBy(relevantSeries, (candidate) => failedKeys(candidate).size);
   const detected = series && patternOfSeries(series);
   if (series === undefined || detected === undefined) return claim;

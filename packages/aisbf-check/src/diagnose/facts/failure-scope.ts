@@ -1,5 +1,5 @@
-import type { Responded } from '../../contracts/exchange.js';
-import { failed, passed, unique } from '../../judge/result-queries.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { isFailedCase, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
 import { decisiveExchange } from './gateway-responses.js';
@@ -12,12 +12,12 @@ export type FailureScope =
   | { readonly by: 'chance'; readonly failed: number; readonly of: number };
 
 /** Finds a property that all failing requests have and no other request has. */
-export function scopeOfErrors(errors: readonly Responded[], all: readonly Responded[]): FailureScope | undefined {
+export function scopeOfErrors(errors: readonly ExchangeWithResponse[], all: readonly ExchangeWithResponse[]): FailureScope | undefined {
   const failing = new Set(errors);
   const others = all.filter((exchange) => !failing.has(exchange));
   if (errors.length < 2 || others.length === 0) return undefined;
   // Returns the value of a property if all errors share that value and no other request has it.
-  const exclusiveValue = <T>(read: (request: Responded['request']) => T): T | undefined => {
+  const exclusiveValue = <T>(read: (request: ExchangeWithResponse['request']) => T): T | undefined => {
     const [value, another] = unique(errors.map(({ request }) => read(request)));
     return another === undefined && !others.some(({ request }) => read(request) === value) ? value : undefined;
   };
@@ -32,7 +32,7 @@ export function scopeOfErrors(errors: readonly Responded[], all: readonly Respon
 /** Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed. */
 export function scopeOfChats(view: RunView, chats: readonly JudgedCase[]): FailureScope | undefined {
   const exchangesOf = (cases: readonly JudgedCase[]) => cases.flatMap((testCase) => decisiveExchange(view, testCase) ?? []);
-  const [errors, others] = [exchangesOf(chats.filter(failed)), exchangesOf(chats.filter(passed))];
+  const [errors, others] = [exchangesOf(chats.filter(isFailedCase)), exchangesOf(chats.filter(isPassedCase))];
   if (errors.length === 0 || others.length === 0) return undefined;
   return scopeOfErrors(errors, others) ?? { by: 'chance', failed: errors.length, of: errors.length + others.length };
 }

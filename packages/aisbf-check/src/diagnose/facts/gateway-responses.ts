@@ -1,10 +1,10 @@
 import { showsAuthor } from '../../contracts/author.js';
-import { hasResponse, httpExchanges, type Responded } from '../../contracts/exchange.js';
+import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 
 /**
  * These functions help to find who produced a response: a node, or a gateway (balancer or proxy) in front of it. An error that a gateway
@@ -12,12 +12,12 @@ import { oncePer } from '../../model/once.js';
  */
 
 /** Returns the HTTP exchanges that have a response, and whose kind of request lets us tell who produced that response. */
-const attributableExchanges = (observations: Iterable<Observation>): readonly Responded[] =>
+const attributableExchanges = (observations: Iterable<Observation>): readonly ExchangeWithResponse[] =>
   httpExchanges(observations)
     .filter(hasResponse)
     .filter(({ request }) => showsAuthor(request));
 
-const exchangesByTarget = oncePer((view: RunView) =>
+const exchangesByTarget = memoizePerObject((view: RunView) =>
   groupedBy(
     attributableExchanges(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs),
     ({ request }) => destinationName(request.to),
@@ -25,10 +25,10 @@ const exchangesByTarget = oncePer((view: RunView) =>
 );
 
 /** Returns all responses from a target (a node id or `balancer`), in the order of their requests. */
-export const exchangesWith = (view: RunView, target: string): readonly Responded[] => exchangesByTarget(view).get(target) ?? [];
+export const exchangesWith = (view: RunView, target: string): readonly ExchangeWithResponse[] => exchangesByTarget(view).get(target) ?? [];
 
 /** Returns the request and response that decided a test case: the first item of its evidence. */
-export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): Responded | undefined {
+export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
   const [decidingKey = ''] = evidence;
   const observation = view.seen.get(decidingKey);
   return observation === undefined ? undefined : attributableExchanges([observation])[0];

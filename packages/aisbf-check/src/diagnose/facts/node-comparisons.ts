@@ -1,17 +1,17 @@
 import {
-  failed,
   failsWithSameCode,
   groupedBy,
   isChat,
-  nodesOf,
-  passed,
+  isFailedCase,
+  isPassedCase,
+  probedNodesOf,
   providersOf,
   sameChatOnEachNode,
-  servedNode,
+  servingNodeOf,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { isDirect } from './case-kinds.js';
 import { isOnTokenCheckingNode } from './node-of-case.js';
 import { brokenNodes } from './node-states.js';
@@ -22,33 +22,33 @@ import { areNodeSpecificFailures } from './partial-failures.js';
 /** Returns a key that is equal for test cases that send the same request, whatever their node. */
 const requestOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
-const directByRequest = oncePer((view: RunView) =>
+const directByRequest = memoizePerObject((view: RunView) =>
   groupedBy(view.cells, (testCase) => (isDirect(testCase) ? requestOf(testCase) : undefined)),
 );
 
 export const sameCaseOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
   isChat(testCase) ? sameChatOnEachNode(view, testCase) : (directByRequest(view).get(requestOf(testCase)) ?? []);
 
-export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean => sameCaseOnEachNode(view, testCase).some(passed);
+export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean => sameCaseOnEachNode(view, testCase).some(isPassedCase);
 
 export const passesOnEveryNode = (view: RunView, testCase: JudgedCase): boolean =>
-  passesOnSomeNode(view, testCase) && sameCaseOnEachNode(view, testCase).every(passed);
+  passesOnSomeNode(view, testCase) && sameCaseOnEachNode(view, testCase).every(isPassedCase);
 
 /** True if the same test case passes on more than half of the nodes. Nodes that do not check tokens are not counted. */
 export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
   const votes = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
-  return 2 * votes.filter(passed).length > votes.length;
+  return 2 * votes.filter(isPassedCase).length > votes.length;
 }
 
 /** True if the test case failed in every attempt or, if it was not repeated, on every node of a cluster with several. */
 export const failsRepeatedly = (view: RunView, testCase: JudgedCase): boolean =>
   testCase.attempts === undefined
-    ? nodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(failed)
+    ? probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(isFailedCase)
     : testCase.attempts.failed === testCase.attempts.of;
 
 /** True if the test case fails in the same way directly: on the node that served it, or on any node if that is unknown. */
 export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
-  const servingNode = servedNode(testCase);
+  const servingNode = servingNodeOf(testCase);
   const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.cell.node;
   return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
 }
@@ -56,25 +56,25 @@ export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
 /** True if the same chat passes on some node, and fails on none. */
 export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
-  return direct.some(passed) && !direct.some(failed);
+  return direct.some(isPassedCase) && !direct.some(isFailedCase);
 }
 
 /** True if the same chat passes on some node, and no node fails it with the result code of `chat`. */
 export function chatFailsOtherwiseDirectly(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
-  return direct.some(passed) && !direct.some((same) => failsWithSameCode(same, chat));
+  return direct.some(isPassedCase) && !direct.some((same) => failsWithSameCode(same, chat));
 }
 
 /** True if every working node has one of these failures. In a cluster of several nodes, at least 2 must be working. */
 export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCase[]): boolean {
-  const working = nodesOf(view).filter((node) => !brokenNodes(view).has(node));
+  const working = probedNodesOf(view).filter((node) => !brokenNodes(view).has(node));
   const failing = new Set(failures.map(({ cell }) => cell.node));
-  return failures.length > 0 && working.length >= Math.min(2, nodesOf(view).length) && working.every((node) => failing.has(node));
+  return failures.length > 0 && working.length >= Math.min(2, probedNodesOf(view).length) && working.every((node) => failing.has(node));
 }
 
 /** True if other nodes show that these failures are specific to their node. */
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
-  nodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
+  probedNodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 
 /** True if the test cases reached more than one provider. Only test cases with exactly one possible provider count. */
 export function spanSeveralProviders(cases: readonly JudgedCase[]): boolean {

@@ -2,9 +2,9 @@ import type { Contract } from '../../contracts/contract.js';
 import { emptyAutoselects, hasNoProviders, rotationPath, rotationsListedEmpty } from '../../contracts/empty-routes.js';
 import { responseView } from '../../contracts/http-response.js';
 import { rootSchema } from '../../contracts/schemas.js';
-import { directChatsOn, failedWith, nodesOf, passed } from '../../judge/result-queries.js';
+import { directChatsOn, failedWith, isPassedCase, probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './gateway-responses.js';
 
 // Reconstructs each node's configuration from the listings that the node served during the run.
@@ -50,7 +50,7 @@ function isEmptyRotation(view: RunView, node: string, rotation: string): boolean
     .filter(({ item }) => item.kind === 'rotation' && item.id === rotation)
     .map(({ route }) => route);
   const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
-  if (chats.some(passed)) return false;
+  if (chats.some(isPassedCase)) return false;
   return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? true : undefined;
 }
 
@@ -88,10 +88,12 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
 }
 
 /** Returns the providers, rotations and autoselects that each node of the run listed. */
-export const nodeListings = oncePer((view: RunView): readonly NodeListings[] => nodesOf(view).map((node) => listingsOfNode(view, node)));
+export const nodeListings = memoizePerObject((view: RunView): readonly NodeListings[] =>
+  probedNodesOf(view).map((node) => listingsOfNode(view, node)),
+);
 
 /** Returns the state of an item on a node. `listed` means that the node names it, but did not show its members. */
-export function stateOn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
+export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
   const isEmpty = listings.isEmpty.get(itemName(item));
   if (isEmpty !== undefined) return isEmpty ? 'empty' : 'usable';
   if (listings.ids === undefined) return 'unknown';

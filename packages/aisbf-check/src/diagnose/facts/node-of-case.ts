@@ -1,23 +1,23 @@
-import { nodesOf } from '../../judge/result-queries.js';
+import { probedNodesOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { PatternName } from '../../model/pattern-name.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { patternAt, seriesAt } from './failure-patterns.js';
-import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, unreachableNodes } from './node-states.js';
+import { failurePatternAt, requestSeriesOfComponent } from './failure-patterns.js';
+import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, nodesWithoutAuth, unreachableNodes } from './node-states.js';
 
 /** These predicates describe the state of the node that a test case was sent to. */
 
-const tokenCheckingNodes = oncePer((view: RunView) => new Set(nodesWithAuthSignal(view)));
+const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
 const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
 
-export const hasOneNode = (view: RunView): boolean => nodesOf(view).length === 1;
+export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length === 1;
 
 export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
 
 /** An open node accepts callers without a valid token. */
-export const isOnOpenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(openNodes(view), testCase);
+export const isOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), testCase);
 
 export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
 
@@ -28,12 +28,12 @@ export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => 
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 
 /** Returns the nodes that stopped responding at their own address. Only direct requests count, because the balancer may still reach such a node. */
-const nodesStoppedDirectly = oncePer((view: RunView): ReadonlySet<string> => {
+const nodesStoppedDirectly = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const directSamples = (node: string) =>
-    seriesAt(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];
-  return new Set(nodesOf(view).filter((node) => failurePatternOf(directSamples(node))?.pattern === 'stopped'));
+    requestSeriesOfComponent(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];
+  return new Set(probedNodesOf(view).filter((node) => failurePatternOf(directSamples(node))?.pattern === 'stopped'));
 });
 
 /** Returns the pattern in which requests to the node fail, if there is one. */
 export const nodePatternOf = (view: RunView, testCase: JudgedCase): PatternName | undefined =>
-  isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : patternAt(view, 'node', testCase.cell.node);
+  isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : failurePatternAt(view, 'node', testCase.cell.node);

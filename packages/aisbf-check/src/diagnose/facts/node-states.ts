@@ -1,82 +1,85 @@
 import {
-  acceptedCases,
-  casesOf,
+  casesOfCheck,
+  dataString,
   directCasesOn,
   directChatsOn,
   failedWith,
   hasCode,
   healthCases,
   isOfCheck,
-  nodesOf,
-  passed,
+  isPassedCase,
+  probedNodesOf,
   sameChatOnEachNode,
-  text,
+  tokenAcceptanceCases,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 
 // Classifies nodes by their state, such as unreachable or open to anyone. All diagnosis rules share these classes, so that one cause is not
 // reported twice. A test case has its identifying fields in `cell` and its result in `verdict`.
 
 /** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
-export const concernsResponses = (testCase: JudgedCase): boolean =>
+export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
   !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
 
 /** Returns the nodes that never responded: the health probe got no response, nothing passed, and every failure is a missing response. */
-export const unreachableNodes = oncePer((view: RunView): ReadonlySet<string> => {
-  const silent = nodesOf(view).filter((node) => {
-    const cases = directCasesOn(view, node).filter(concernsResponses);
+export const unreachableNodes = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  const silent = probedNodesOf(view).filter((node) => {
+    const cases = directCasesOn(view, node).filter(showsWhetherNodeResponds);
     const healthGotNoResponse = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
     const failures = cases.filter((testCase) => testCase.verdict.status === 'fail');
-    return healthGotNoResponse && !cases.some(passed) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
+    return healthGotNoResponse && !cases.some(isPassedCase) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
   });
   return new Set(silent);
 });
 
 /** True if the node accepted the connection and the request, but did not respond in time. */
-export const timedOut = (testCase: JudgedCase): boolean => failedWith(testCase, 'no-answer') && isTimeout(text(testCase, 'class') ?? '');
+export const timedOut = (testCase: JudgedCase): boolean =>
+  failedWith(testCase, 'no-answer') && isTimeout(dataString(testCase, 'class') ?? '');
 
 /** Returns the test cases that call without a token, or with an invented one. */
 export const unauthenticatedCases = (view: RunView): readonly JudgedCase[] =>
-  [...casesOf(view, 'identities'), ...casesOf(view, 'auth-matrix')].filter((testCase) => testCase.cell.identity === undefined);
+  [...casesOfCheck(view, 'identities'), ...casesOfCheck(view, 'auth-matrix')].filter((testCase) => testCase.cell.identity === undefined);
 
 /** True if the test case requests `/health`, which a proxy or a patch may leave open while everything else needs a token. */
 const probesHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => key.startsWith('GET /health '));
 
 /** Returns the nodes that accept callers without a valid token. An open `/health` counts only if nothing else was tested. */
-export const openNodes = oncePer((view: RunView): ReadonlySet<string> => {
+export const nodesWithoutAuth = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const cases = unauthenticatedCases(view);
   const onlyHealthWasTested = cases.every(probesHealth);
   const wronglyAccepted = cases.filter((testCase) => failedWith(testCase, 'let-in') && (onlyHealthWasTested || !probesHealth(testCase)));
   // Probes without a valid token are sent last, so a run may lack them. A node is therefore also open if it says that authentication is off
   // and accepts a forbidden caller.
   const acceptsForbiddenCaller = (node = ''): boolean => directCasesOn(view, node).some((testCase) => failedWith(testCase, 'let-in'));
-  const reportsAuthDisabled = acceptedCases(view).filter(
-    (testCase) => text(testCase, 'refusal') === 'authentication-off' && acceptsForbiddenCaller(testCase.cell.node),
+  const reportsAuthDisabled = tokenAcceptanceCases(view).filter(
+    (testCase) => dataString(testCase, 'refusal') === 'authentication-off' && acceptsForbiddenCaller(testCase.cell.node),
   );
   return new Set([...wronglyAccepted, ...reportsAuthDisabled].map(({ cell }) => cell.node).filter((node) => node !== undefined));
 });
 
 /** Returns the nodes that are proven not to use the declared database. */
-export const nodesOnOtherDatabase = oncePer((view: RunView): ReadonlySet<string> => {
-  const cases = casesOf(view, 'shared-database').filter((testCase) =>
+export const nodesOnOtherDatabase = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  const cases = casesOfCheck(view, 'shared-database').filter((testCase) =>
     failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written'),
   );
   return new Set(cases.map(({ cell }) => cell.node).filter((node) => node !== undefined));
 });
 
 /** Returns the nodes whose responses are evidence about tokens: they are reachable, and they check tokens. */
-export const nodesWithAuthSignal = oncePer((view: RunView): readonly string[] => {
+export const nodesWithAuthSignal = memoizePerObject((view: RunView): readonly string[] => {
   const silent = unreachableNodes(view);
-  const open = openNodes(view);
-  return nodesOf(view).filter((node) => !silent.has(node) && !open.has(node));
+  const open = nodesWithoutAuth(view);
+  return probedNodesOf(view).filter((node) => !silent.has(node) && !open.has(node));
 });
 
 /** Returns the identities that at least one token-checking node accepts. */
-export const acceptedIdentities = oncePer((view: RunView): ReadonlySet<string> => {
+export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
-  const accepted = acceptedCases(view).filter((testCase) => tokenCheckingNodes.has(testCase.cell.node ?? '') && passed(testCase));
+  const accepted = tokenAcceptanceCases(view).filter(
+    (testCase) => tokenCheckingNodes.has(testCase.cell.node ?? '') && isPassedCase(testCase),
+  );
   return new Set(accepted.flatMap((testCase) => testCase.cell.identity ?? []));
 });
 
@@ -94,15 +97,15 @@ const BROKEN_CHAT_CODES = [
  * Returns the nodes that pass the health check but complete no chat, and fail for several providers that work on other nodes. One provider
  * is enough if every failure is an unhandled exception of the node.
  */
-export const failingNodes = oncePer((view: RunView): ReadonlySet<string> => {
-  const failing = nodesOf(view).filter((node) => {
+export const nodesFailingEveryChat = memoizePerObject((view: RunView): ReadonlySet<string> => {
+  const failing = probedNodesOf(view).filter((node) => {
     const chats = directChatsOn(view, node);
     const broken = chats.filter((testCase) => failedWith(testCase, ...BROKEN_CHAT_CODES));
-    if (broken.length === 0 || chats.some(passed)) return false;
-    if (!healthCases(view).some((testCase) => testCase.cell.node === node && passed(testCase))) return false;
-    const passingElsewhere = broken.filter((testCase) => sameChatOnEachNode(view, testCase).some(passed));
+    if (broken.length === 0 || chats.some(isPassedCase)) return false;
+    if (!healthCases(view).some((testCase) => testCase.cell.node === node && isPassedCase(testCase))) return false;
+    const passingElsewhere = broken.filter((testCase) => sameChatOnEachNode(view, testCase).some(isPassedCase));
     const providers = new Set(
-      passingElsewhere.map((testCase) => testCase.factors.provider ?? text(testCase, 'provider') ?? `route ${testCase.cell.route}`),
+      passingElsewhere.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`),
     );
     return providers.size > 1 || (providers.size === 1 && broken.every((testCase) => failedWith(testCase, 'internal-error')));
   });
@@ -110,4 +113,6 @@ export const failingNodes = oncePer((view: RunView): ReadonlySet<string> => {
 });
 
 /** Returns the unreachable and the failing nodes. Their results are evidence only about themselves. */
-export const brokenNodes = oncePer((view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...failingNodes(view)]));
+export const brokenNodes = memoizePerObject(
+  (view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...nodesFailingEveryChat(view)]),
+);

@@ -1,4 +1,4 @@
-import { directCasesOn, failed } from '../../judge/result-queries.js';
+import { directCasesOn, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
 import { casesExplainedByProvider } from './provider-effects.js';
@@ -18,11 +18,11 @@ const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider =
 export function isOwnError(view: RunView, node: string, provider: string): boolean {
   const errorsWithoutProvider = new Set(
     directCasesOn(view, node)
-      .filter((testCase) => failed(testCase) && needsNoProvider(testCase))
+      .filter((testCase) => isFailedCase(testCase) && needsNoProvider(testCase))
       .flatMap((testCase) => errorOf(view, testCase)),
   );
   const errors = casesExplainedByProvider(view, provider, node)
-    .filter(failed)
+    .filter(isFailedCase)
     .flatMap((testCase) => errorOf(view, testCase));
   return errors.length > 0 && errors.every((error) => errorsWithoutProvider.has(error));
 }

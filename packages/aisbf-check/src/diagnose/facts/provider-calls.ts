@@ -1,8 +1,8 @@
 import { isPlainObject } from 'es-toolkit';
-import type { Exchange, Responded } from '../../contracts/exchange.js';
-import { groupedBy, nodesOf, unique } from '../../judge/result-queries.js';
+import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
+import { groupedBy, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { quotedStatusIn } from './error-classes.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
@@ -10,25 +10,26 @@ import { brokenNodes } from './node-states.js';
 // Collects the direct chats with each AI provider, and finds the cause that their errors name. The `reading` of a call is its parsed response.
 
 /** True for a chat that names one provider. A stream may also break after the node, so it counts only if it quotes the provider's status. */
-function isDirectCall(call: Responded): boolean {
+function isDirectCall(call: ExchangeWithResponse): boolean {
   const { chat } = call.request;
   return chat?.kind === 'direct' && (chat.stream === undefined || providerStatusOf(call) > 0);
 }
 
-const callsByProvider = oncePer((view: RunView) => {
-  const workingNodes = nodesOf(view).filter((node) => !brokenNodes(view).has(node));
+const callsByProvider = memoizePerObject((view: RunView) => {
+  const workingNodes = probedNodesOf(view).filter((node) => !brokenNodes(view).has(node));
   const exchanges = workingNodes.flatMap((node) => exchangesWith(view, node));
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
 /** Returns every direct chat with a provider that a node responded to, from any check. */
-export const callsTo = (view: RunView, provider: string): readonly Responded[] => callsByProvider(view).get(provider) ?? [];
+export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
+  callsByProvider(view).get(provider) ?? [];
 
 export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 
 /** Returns the calls that reached the provider and failed there. */
-export const failedCallsTo = (view: RunView, provider: string): readonly Responded[] =>
-  callsTo(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
+export const failedCallsTo = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
+  directCallsToProvider(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
 /** Returns the provider's HTTP status that the node's error quotes, or 0 if it quotes none. */
 export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
@@ -54,14 +55,14 @@ const PERMANENT_CAUSES = [
 ] as const;
 
 /** Returns the permanent cause that all these failures name, if there is one. */
-export function causeIn(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number]['id'] | undefined {
+export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number]['id'] | undefined {
   if (failures.length === 0) return undefined;
   const namesCause = (call: Exchange, cause: (typeof PERMANENT_CAUSES)[number]): boolean =>
     ('status' in cause && providerStatusOf(call) === cause.status) || ('words' in cause && cause.words.test(call.reading.words));
   return PERMANENT_CAUSES.find((cause) => failures.every((call) => namesCause(call, cause)))?.id;
 }
 
-export const modelsOf = (calls: readonly Responded[]): readonly string[] =>
+export const modelsOf = (calls: readonly ExchangeWithResponse[]): readonly string[] =>
   unique(calls.flatMap(({ request: { body } }) => (isPlainObject(body) ? String(body['model']) : [])));
 
 /** True if a user has configured this provider. It is then a row in MySQL, and no entry of the nodes' providers.json. */

@@ -1,6 +1,6 @@
-import { failed, isOfCheck, providersOf, servedNode, text } from '../../judge/result-queries.js';
+import { dataString, isFailedCase, isOfCheck, providersOf, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { isBlocked } from './consequences.js';
+import { isBlockedByOtherFailure } from './consequences.js';
 import { isProviderCode } from './controls.js';
 
 /**
@@ -8,7 +8,7 @@ import { isProviderCode } from './controls.js';
  * @param node the node that the failure is limited to, if any. A `prefix-isolation` test counts only without such a limit.
  */
 function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: string | undefined): boolean {
-  const wasSkipped = testCase.verdict.status === 'not-evaluated' && text(testCase, 'because') === 'would-trip-cooldown';
+  const wasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
   if (!hasChatFailed && !wasSkipped) return false;
   return isOfCheck(testCase, 'shared-cache', 'shared-database') || (node === undefined && isOfCheck(testCase, 'prefix-isolation'));
 }
@@ -16,16 +16,16 @@ function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: str
 /** Returns the test cases that a provider's failure explains, optionally on one node: failed or skipped chats, and those that needed a chat. */
 export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
-    const servingNode = servedNode(testCase);
+    const servingNode = servingNodeOf(testCase);
     const wasServedElsewhere = node !== undefined && servingNode !== undefined && servingNode !== node;
     if (wasServedElsewhere) return false;
     const providers = providersOf(testCase);
     // An inconclusive test case records in `chat` why its chat did not complete. A refused token is not the provider's fault.
-    const chatProblem = text(testCase, 'chat');
+    const chatProblem = dataString(testCase, 'chat');
     const hasChatFailed = testCase.verdict.status === 'unknown' && chatProblem !== undefined && chatProblem !== 'refused';
     if (providers.length === 0) return lacksCompletion(testCase, hasChatFailed, node);
     if (!providers.includes(provider)) return false;
-    if (failed(testCase)) return isProviderCode(testCase.verdict.code) && text(testCase, 'by') !== 'client';
-    return isBlocked(testCase) || hasChatFailed;
+    if (isFailedCase(testCase)) return isProviderCode(testCase.verdict.code) && dataString(testCase, 'by') !== 'client';
+    return isBlockedByOtherFailure(testCase) || hasChatFailed;
   });
 }

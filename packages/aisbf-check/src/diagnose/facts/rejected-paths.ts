@@ -1,4 +1,4 @@
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, isUser } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { exchangesWith } from './gateway-responses.js';
@@ -6,7 +6,7 @@ import { exchangesWith } from './gateway-responses.js';
 /** With 2 worker processes on a node, this many identical requests all reach the same worker in less than 1% of runs. */
 const MIN_REPEATS = 8;
 
-const isRejected = ({ reading }: Responded): boolean => reading.refusal === 'unknown-token';
+const isRejected = ({ reading }: ExchangeWithResponse): boolean => reading.refusal === 'unknown-token';
 
 /**
  * True if a node rejects a user's token as unknown on some paths, every time. That rules out a single faulty worker process, with which

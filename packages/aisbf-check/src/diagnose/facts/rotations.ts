@@ -1,6 +1,6 @@
 import type { Member } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
-import { directChats, failed, failedWith, providersOf, text, texts, unique } from '../../judge/result-queries.js';
+import { dataString, dataStrings, directChats, failedWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 // Decides whether routes still work when a provider is broken, because another provider can take over.
@@ -19,11 +19,11 @@ function listedRotations(view: RunView): readonly (readonly Member[])[] {
 /** Returns the candidate providers of the rotation test cases. This is the fallback if no node listed its rotations. */
 const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
   directChats(view)
-    .filter((chat) => text(chat, 'kind') === 'rotation' || text(chat, 'kind') === 'autoselect')
-    .map((chat) => chat.factors.candidates ?? texts(chat, 'candidates'));
+    .filter((chat) => dataString(chat, 'kind') === 'rotation' || dataString(chat, 'kind') === 'autoselect')
+    .map((chat) => chat.factors.candidates ?? dataStrings(chat, 'candidates'));
 
 /** Returns the declared routes that call the provider directly, so that no rotation can replace it. */
-export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
+export const routesCallingDirectly = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
   cluster.routes
     .filter(({ model }) => {
       const target = contract.parseModel(model);
@@ -33,16 +33,16 @@ export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: 
 
 /** Returns the providers that can respond to a chat: those that its result records, or else all that its route may reach. */
 function respondersOf(testCase: JudgedCase): readonly string[] {
-  const responders = texts(testCase, 'responders');
+  const responders = dataStrings(testCase, 'responders');
   return responders.length > 0 ? responders : providersOf(testCase);
 }
 
 /** True if every declared route that may reach the provider has another provider that is not broken, and no chat over these routes failed. */
 export const routesSurviveWithout = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
-  routesNaming(view, provider).length === 0 &&
+  routesCallingDirectly(view, provider).length === 0 &&
   directChats(view)
     .filter((chat) => providersOf(chat).includes(provider))
-    .every((chat) => !failed(chat) && respondersOf(chat).some((other) => other !== provider && !broken.has(other)));
+    .every((chat) => !isFailedCase(chat) && respondersOf(chat).some((other) => other !== provider && !broken.has(other)));
 
 /** Returns the declared routes that only broken providers can serve. */
 export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
@@ -59,9 +59,9 @@ export function isCoveredByRotations(view: RunView, provider: string, broken: Re
   const rotations = (known.length > 0 ? known : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
   const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
   const hasFailedRotation = directChats(view).some((chat) => {
-    const kind = text(chat, 'kind');
+    const kind = dataString(chat, 'kind');
     if (kind !== 'rotation' && kind !== 'autoselect') return false;
-    const candidates = chat.factors.candidates ?? texts(chat, 'candidates');
+    const candidates = chat.factors.candidates ?? dataStrings(chat, 'candidates');
     return candidates.includes(provider) && failedWith(chat, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
   });
   return rotations.length > 0 && rotations.every(hasWorkingMember) && !hasFailedRotation;

@@ -1,39 +1,48 @@
-import { casesOf, failedWith, failsWith, groupedBy, hasCode, hasErrorClass, isOfCheck, text } from '../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataString,
+  failedWith,
+  failsWith,
+  groupedBy,
+  hasCode,
+  hasErrorClass,
+  isOfCheck,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { ErrorClass } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
-import { seriesAt } from './failure-patterns.js';
+import { requestSeriesOfComponent } from './failure-patterns.js';
 
 /** These predicates classify the errors that MySQL and Redis returned to this run. */
 
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
-  text(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
+  dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
 /** True if an account of the cluster file was denied access: for one of the given reasons, or for any if none is given. */
 export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
   hasCode(testCase, 'store-access') && (classes.length === 0 || hasErrorClass(testCase, ...classes));
 
 /** True if the error message of the store matches. */
-export const storeSaid = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(text(testCase, 'message') ?? '');
+export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(dataString(testCase, 'message') ?? '');
 
-export const isRedisClusterError = (testCase: JudgedCase): boolean => storeSaid(testCase, REDIS_CLUSTER_ERROR);
+export const isRedisClusterError = (testCase: JudgedCase): boolean => storeErrorMatches(testCase, REDIS_CLUSTER_ERROR);
 
-export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(text(testCase, 'message'));
+export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
 
 /** True if an SQL statement failed that this run sent to MySQL itself, as opposed to a request to a node. */
 export const isFailedStatement = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'query-failed') && isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
 
-export const isMysqlServing = oncePer((view: RunView): boolean =>
+export const isMysqlServing = memoizePerObject((view: RunView): boolean =>
   [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
 );
 
 /** True if more than one kind of database lookup failed and then passed when repeated. No broken table or row behaves like that. */
-export const isMysqlIntermittent = oncePer((view: RunView): boolean => {
-  const requestsNeedingMysql = seriesAt(view, 'store', 'mysql')?.samples ?? [];
+export const isMysqlIntermittent = memoizePerObject((view: RunView): boolean => {
+  const requestsNeedingMysql = requestSeriesOfComponent(view, 'store', 'mysql')?.samples ?? [];
   const equalLookUps = groupedBy(requestsNeedingMysql, ({ exchange }) =>
     exchange?.request.method === 'GET' ? JSON.stringify([exchange.request.path, exchange.request.factors]) : undefined,
   );
@@ -43,4 +52,5 @@ export const isMysqlIntermittent = oncePer((view: RunView): boolean => {
   return recovered.length > 1;
 });
 
-export const isRedisLosingKeys = (view: RunView): boolean => casesOf(view, 'redis-health').some(failsWith('keys-vanish', 'writes-refused'));
+export const isRedisLosingKeys = (view: RunView): boolean =>
+  casesOfCheck(view, 'redis-health').some(failsWith('keys-vanish', 'writes-refused'));

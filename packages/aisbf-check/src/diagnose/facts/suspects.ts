@@ -11,4 +11,4 @@ export const mysqlSuspect: Suspect = { factor: 'store', level: 'mysql' };
 /** The account with which the nodes log in to MySQL. */
 export const nodesAccountSuspect = settingSuspect('database.mysql_user');
 /** The suspect for failures that are not limited to any component. */
-export const everything: Suspect = { factor: 'everything', level: '*' };
+export const wholeClusterSuspect: Suspect = { factor: 'everything', level: '*' };

@@ -1,4 +1,4 @@
-import { casesNamed } from '../../judge/result-queries.js';
+import { casesWithIds } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
@@ -9,7 +9,7 @@ import type { CaseId } from '../../model/case-id.js';
 export function withoutCases<V extends RunView>(view: V, ids: ReadonlySet<CaseId>): V {
   if (ids.size === 0) return view;
   const { cells: testCases, seen: observations, vantages: viewsByMachine } = view;
-  const requestKeys = casesNamed(view, ids).flatMap(({ verdict: result }) => result.evidence);
+  const requestKeys = casesWithIds(view, ids).flatMap(({ verdict: result }) => result.evidence);
   const unansweredKeys = new Set(requestKeys.filter((key) => observations.get(key)?.outcome.kind === 'unanswered'));
   return {
     ...view,

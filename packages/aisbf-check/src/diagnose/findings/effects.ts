@@ -1,15 +1,15 @@
-import { count, failed, failsWith, hasCode, providersOf, servedNode } from '../../judge/result-queries.js';
+import { dataNumber, failsWith, hasCode, isFailedCase, providersOf, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isThroughBalancer } from '../facts/case-kinds.js';
 import {
+  balancerChatsExplainedBy,
   balancerReadsExplainedBy,
-  failingOn,
+  cacheReadsDependingOn,
+  casesAffectedByNode,
+  casesWithoutPeerNodes,
   failsLikeDirectChatOn,
-  isBlocked,
-  isStreamWithin,
-  readsFrom,
-  throughBalancer,
-  withoutPeers,
+  isBlockedByOtherFailure,
+  isStreamHiddenByDelay,
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
@@ -20,49 +20,49 @@ import type { Match } from './definition.js';
 type Predicate = (testCase: JudgedCase) => boolean;
 
 /** The blocked test cases of the blamed components. */
-export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlocked);
+export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlockedByOtherFailure);
 
 /** The test cases that did not pass on the nodes, and the comparisons that lacked these nodes. */
-export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] => nodes.flatMap((node) => failingOn(view, node));
+export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] => nodes.flatMap((node) => casesAffectedByNode(view, node));
 
 /** The chats through the balancer that the nodes may have served, and that were blocked or failed in the given way. */
-export const balancedChats = ({ view, nodes }: Match, failsAlike: Predicate): readonly JudgedCase[] =>
-  nodes.flatMap((node) => throughBalancer(view, node, failsAlike));
+export const affectedBalancerChats = ({ view, nodes }: Match, failsAlike: Predicate): readonly JudgedCase[] =>
+  nodes.flatMap((node) => balancerChatsExplainedBy(view, node, failsAlike));
 
 /** The chats through the balancer that fail like a direct chat to one of the nodes, or that failed and were served by one of the nodes. */
 export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   nodes.flatMap((node) => {
     const failsLikeDirectChat = (chat: JudgedCase): boolean => failsLikeDirectChatOn(view, node)(chat);
-    const failedOnNode = (chat: JudgedCase): boolean => failed(chat) && chat.factors.node === node;
-    return throughBalancer(view, node, (chat) => failsLikeDirectChat(chat) || failedOnNode(chat));
+    const failedOnNode = (chat: JudgedCase): boolean => isFailedCase(chat) && chat.factors.node === node;
+    return balancerChatsExplainedBy(view, node, (chat) => failsLikeDirectChat(chat) || failedOnNode(chat));
   });
 
 /** The test cases through the balancer that the nodes are known to have served. */
-export const servedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servedNode(testCase) ?? ''));
+export const casesServedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
+  view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
 
 /** The reads through the balancer, if the nodes account for their failures. */
-export const balancedReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
+export const affectedBalancerReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
 /** The cache reads that depended on a write through one of the nodes. */
-export const cacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => readsFrom(view, nodes);
+export const affectedCacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => cacheReadsDependingOn(view, nodes);
 
 /** The chats that were blocked by a cooldown. When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
-export function cooldownsStarted({ view, failures }: Match): readonly JudgedCase[] {
+export function chatsBlockedByCooldown({ view, failures }: Match): readonly JudgedCase[] {
   // `basis.author` is the component that produced the failing response.
   const failedProviders = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
   const usesAnyOf = (testCase: JudgedCase, providers: readonly string[]): boolean =>
     providersOf(testCase).some((provider) => providers.includes(provider));
   const cooldownCases = view.cells.filter((testCase) => hasCode(testCase, 'in-cooldown') && usesAnyOf(testCase, failedProviders));
   const providersInCooldown = cooldownCases.flatMap(providersOf);
-  return view.cells.filter((testCase) => isBlocked(testCase) && usesAnyOf(testCase, providersInCooldown));
+  return view.cells.filter((testCase) => isBlockedByOtherFailure(testCase) && usesAnyOf(testCase, providersInCooldown));
 }
 
 /** Streams that only looked buffered, because the blamed components delay every response for longer than a stream lasts. */
-export function heldStreams({ failures, cases }: Match): readonly JudgedCase[] {
+export function streamsHiddenByDelay({ failures, cases }: Match): readonly JudgedCase[] {
   // A test case without a route calls no provider, so its delay is that of the component alone.
-  const delaysMs = failures.filter(({ cell }) => cell.route === undefined).map((failure) => count(failure, 'ms'));
-  return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamWithin(testCase, delayMs)));
+  const delaysMs = failures.filter(({ cell }) => cell.route === undefined).map((failure) => dataNumber(failure, 'ms'));
+  return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamHiddenByDelay(testCase, delayMs)));
 }
 
 /** Returns the test cases that are affected when a node loses some of its requests, whatever the reason. */
@@ -70,12 +70,12 @@ export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
   // `verdict.evidence` lists the keys of the requests behind a result. Several test cases can share a request.
   const lostKeys = new Set(match.failures.flatMap(({ verdict }) => verdict.evidence));
   return [
-    ...match.cases.filter((testCase) => failed(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
+    ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
-    ...balancedChats(match, failsWith('gateway-error', 'no-answer')),
+    ...affectedBalancerChats(match, failsWith('gateway-error', 'no-answer')),
     // The comparisons for which no other node was left.
-    ...withoutPeers(match.view),
-    ...balancedReads(match),
-    ...cacheReads(match),
+    ...casesWithoutPeerNodes(match.view),
+    ...affectedBalancerReads(match),
+    ...affectedCacheReads(match),
   ];
 }

@@ -1,17 +1,17 @@
-import { failsWith, hasCode, isChat, passed, text } from '../../judge/result-queries.js';
+import { dataString, failsWith, hasCode, isChat, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { atMost, counted, fact, fromFailures, reasonsOf } from '../describe/fact-text.js';
+import { countText, factIfDefined, firstDistinctLines, listFromFailures, reasonsOf } from '../describe/fact-text.js';
 import { singleIdentityFact } from '../describe/identity-text.js';
 import { hasNode, isDirect, isThroughBalancer } from '../facts/case-kinds.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { areOnEveryWorkingNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { timedOut } from '../facts/node-states.js';
 import { settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition } from './definition.js';
-import { balancedReads, blockedCases, failuresOfNodes } from './effects.js';
-import { someFailureHas } from './match-queries.js';
-import { runDoctor } from './next-commands.js';
+import { affectedBalancerReads, blockedCases, failuresOfNodes } from './effects.js';
+import { someFailureHasData } from './match-queries.js';
+import { suggestDoctor } from './next-commands.js';
 
 // Defines the findings for failures that affect all nodes at once, or the network between this machine and the cluster.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -42,16 +42,16 @@ export const everyNodeDropsConnections = {
     },
     when({ view, failures, cases }) {
       const failuresOtherThanChats = failures.filter((testCase) => !isChat(testCase));
-      const someRequestToNodePassed = cases.filter(hasNode).some(passed);
+      const someRequestToNodePassed = cases.filter(hasNode).some(isPassedCase);
       return areOnEveryWorkingNode(view, failuresOtherThanChats) && someRequestToNodePassed;
     },
     explains: (match) => [
       ...match.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer),
       ...blockedCases(match),
-      ...balancedReads(match),
+      ...affectedBalancerReads(match),
     ],
     facts: ({ view, failures }) => [
-      fact`${counted(failures, 'request')} got no response on all nodes, while each node responded to others`,
+      factIfDefined`${countText(failures, 'request')} got no response on all nodes, while each node responded to others`,
       singleIdentityFact(view, failures),
     ],
     // The cause counts as certain, and the failures are counted among all test cases of the same checks.
@@ -72,35 +72,38 @@ export const proxyFails = {
     component: 'cluster',
     where: (testCase) => hasCode(testCase, 'proxy-failed'),
     // Each proxy and each kind of error (the result field `trouble`) gets its own finding.
-    splitBy: (testCase) => [text(testCase, 'proxy'), text(testCase, 'trouble')],
+    splitBy: (testCase) => [dataString(testCase, 'proxy'), dataString(testCase, 'trouble')],
     suspects: () => [settingSuspect('proxy')],
-    explains: (match) => [...blockedCases(match).filter((testCase) => !hasNode(testCase)), ...failuresOfNodes(match).filter(isBlocked)],
-    facts: ({ failures }) => [
-      ...atMost(3, reasonsOf(failures)),
-      fact`${counted(failures, 'test case')} could not be evaluated; this says nothing about the cluster`,
+    explains: (match) => [
+      ...blockedCases(match).filter((testCase) => !hasNode(testCase)),
+      ...failuresOfNodes(match).filter(isBlockedByOtherFailure),
     ],
-    next: runDoctor,
+    facts: ({ failures }) => [
+      ...firstDistinctLines(3, reasonsOf(failures)),
+      factIfDefined`${countText(failures, 'test case')} could not be evaluated; this says nothing about the cluster`,
+    ],
+    next: suggestDoctor,
   },
-  values: { proxy: fromFailures('proxy'), places: fromFailures(targetNameOf) },
+  values: { proxy: listFromFailures('proxy'), places: listFromFailures(targetNameOf) },
   variants: {
     credentials: {
-      when: someFailureHas('trouble', 'credentials'),
+      when: someFailureHasData('trouble', 'credentials'),
       title: 'The proxy {proxy} does not accept our credentials',
       firstCheck: 'Compare user and password in the declared address of {proxy} with its account; only declared credentials are sent.',
     },
     denied: {
-      when: someFailureHas('trouble', 'denied'),
+      when: someFailureHasData('trouble', 'denied'),
       title: 'The proxy {proxy} denies access to {places}',
       firstCheck: 'Have the proxy allow host and port of {places}, or name the hosts in noProxy if they are reachable directly.',
     },
     'target-unreachable': {
-      when: someFailureHas('trouble', 'target-unreachable'),
+      when: someFailureHasData('trouble', 'target-unreachable'),
       title: 'The proxy {proxy} cannot reach {places}',
       firstCheck:
         "From the proxy's machine, send a request to {places}: if it responds there, read the log of the proxy; if not, the proxy cannot reach it, or it is down.",
     },
     'no-proxy': {
-      when: someFailureHas('trouble', 'failed'),
+      when: someFailureHasData('trouble', 'failed'),
       title: 'The proxy {proxy} does not respond as an HTTP proxy does',
       firstCheck: 'Check that an HTTP proxy listens at {proxy}, and read its log.',
     },

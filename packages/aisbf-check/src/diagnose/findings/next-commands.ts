@@ -1,5 +1,5 @@
-import { nodesOf } from '../../judge/result-queries.js';
-import { doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follow-up.js';
+import { probedNodesOf } from '../../judge/result-queries.js';
+import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from '../describe/follow-up.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './definition.js';
 
@@ -7,27 +7,27 @@ import type { Match } from './definition.js';
 // that have those failures, and the whole run (`view`).
 
 /** Suggests `aisbf-check doctor`. */
-export const runDoctor = ({ view }: Match): string => doctorAgain(view);
+export const suggestDoctor = ({ view }: Match): string => rerunDoctorCommand(view);
 
 /** Suggests a health request to the first failing node, or else to the first node of the run. */
-export function requestHealth({ view, nodes: failingNodes }: Match): string {
-  const node = failingNodes[0] ?? nodesOf(view)[0] ?? '';
-  return probeHealth(view, node);
+export function suggestHealthRequest({ view, nodes: failingNodes }: Match): string {
+  const node = failingNodes[0] ?? probedNodesOf(view)[0] ?? '';
+  return healthCommand(view, node);
 }
 
-export const runRedisCli =
+export const suggestRedisCli =
   (command: string) =>
   ({ view }: Match): string =>
     redisCli(view, command);
 
 /** Suggests an SQL statement. The statement must be free of characters that a shell expands in double quotes. */
-export const runMysql =
+export const suggestSql =
   (statement: string, account = 'an administrator') =>
   (): string =>
     `mysql -e "${statement}"; # with the options of ${account}`;
 
 /** Suggests repeating the chat request that made the first test case fail. */
-export function resendChat({ view, failures: [firstFailure] }: Match): string | undefined {
+export function suggestResendingChat({ view, failures: [firstFailure] }: Match): string | undefined {
   const exchange = firstFailure && decisiveExchange(view, firstFailure);
-  return exchange && probeChat(view, exchange.request);
+  return exchange && uncachedChatCommand(view, exchange.request);
 }

@@ -1,7 +1,7 @@
-import { dataIs, failedWith, failsWith, map, numberIn } from '../../judge/result-queries.js';
+import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { counted, distinctValues, fact, fromFailures, listed, nodeNames } from '../describe/fact-text.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../describe/fact-text.js';
 import { singleIdentityFact } from '../describe/identity-text.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
@@ -9,8 +9,8 @@ import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';
-import { balancedChats, balancedReads, blockedCases } from './effects.js';
-import { someFailureIs } from './match-queries.js';
+import { affectedBalancerChats, affectedBalancerReads, blockedCases } from './effects.js';
+import { someFailureHasCode } from './match-queries.js';
 
 // Defines the findings for the rate limits that nodes and proxies apply to clients.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -27,12 +27,12 @@ function isLimitedByProxy({ failures }: Match): boolean {
 const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
 
 const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
-  Object.entries(map(testCase, 'byNode')).map(
-    ([node, counts]) => `${node} rejected ${numberIn(counts, 'refused')} of ${numberIn(counts, 'of')}`,
+  Object.entries(dataObject(testCase, 'byNode')).map(
+    ([node, counts]) => `${node} rejected ${numberAtKey(counts, 'refused')} of ${numberAtKey(counts, 'of')}`,
   );
 
 const declaredLimitFacts = ({ failures }: Match) => [
-  fact`declared: ${listed(failures, 'requests')} requests in ${listed(failures, 'windowSeconds')} s, counted per ${listed(failures, 'declared')}`,
+  factIfDefined`declared: ${joinDistinct(failures, 'requests')} requests in ${joinDistinct(failures, 'windowSeconds')} s, counted per ${joinDistinct(failures, 'declared')}`,
   ...failures.flatMap(rejectionsByNode),
 ];
 
@@ -50,11 +50,11 @@ export const nodeRateLimits = {
     when: ({ view, failures }) => areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
-      ...balancedChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
-      ...balancedReads(match),
+      ...affectedBalancerChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
+      ...affectedBalancerReads(match),
     ],
     facts: ({ failures }) => [
-      fact`${nodeNames(failures)} rejected ${counted(failures, 'request')} with 429; other nodes accepted the same`,
+      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same`,
     ],
     comparedWith: 'same-checks',
   },
@@ -87,10 +87,10 @@ export const everyNodeRateLimits = {
     explains: (match) => [
       ...match.cases.filter(isClientRateLimited).filter(isThroughBalancer),
       ...blockedCases(match),
-      ...balancedReads(match),
+      ...affectedBalancerReads(match),
     ],
     facts: ({ view, failures }) => [
-      fact`${counted(failures, 'request')} were rate-limited, on every node`,
+      factIfDefined`${countText(failures, 'request')} were rate-limited, on every node`,
       singleIdentityFact(view, failures),
     ],
     comparedWith: 'same-checks',
@@ -125,7 +125,7 @@ export const rateLimitCountedDifferently = {
   variants: {
     together: {
       // The field `counted` says how the nodes were seen to count. The value `node` means that each counts alone.
-      when: ({ failures }) => failures.some((testCase) => !dataIs(testCase, 'counted', 'node')),
+      when: ({ failures }) => failures.some((testCase) => !dataFieldIs(testCase, 'counted', 'node')),
       title: 'All nodes count client requests together: the limit is too low',
     },
   },
@@ -150,10 +150,10 @@ export const rateLimitNotAsDeclared = {
     },
     facts: declaredLimitFacts,
   },
-  values: { nodes: fromFailures('nodes'), requests: fromFailures('requests'), seconds: fromFailures('windowSeconds') },
+  values: { nodes: listFromFailures('nodes'), requests: listFromFailures('requests'), seconds: listFromFailures('windowSeconds') },
   variants: {
     'not-in-force': {
-      when: someFailureIs('limit-not-in-force'),
+      when: someFailureHasCode('limit-not-in-force'),
       title: 'The declared client rate limit ({requests} requests in {seconds} s) is not in force',
     },
   },

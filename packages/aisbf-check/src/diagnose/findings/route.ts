@@ -1,8 +1,8 @@
 import { intersection } from 'es-toolkit';
-import { failed, failedWith, isChat, isOfCheck, passed, unique } from '../../judge/result-queries.js';
+import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
-import { counted, fact, listed } from '../describe/fact-text.js';
+import { memoizePerObject } from '../../model/once.js';
+import { countText, factIfDefined, joinDistinct } from '../describe/fact-text.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
 import { declaredItems, itemName, kindsThatNoNodeHas } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
@@ -17,7 +17,7 @@ import { blockedCases } from './effects.js';
 
 /** Lists the model names of the failing routes. */
 const modelNames = ({ view, failures }: Match): string | undefined =>
-  listed(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
+  joinDistinct(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
 
 /** Returns the name of the item that the route calls, or else the route's id. Routes that call the same item share one finding. */
 function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
@@ -40,13 +40,13 @@ export const routeMissing = {
     splitBy: calledItem,
     when({ cases }) {
       const directChats = cases.filter((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct');
-      return !directChats.some(passed);
+      return !directChats.some(isPassedCase);
     },
     explains: (match) => [
       ...match.cases.filter(isChat).filter(isUnknownRoute),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
     ],
-    facts: (match) => [fact`${counted(match.nodes, 'node')} reported ${modelNames(match)} as unknown; none knows it`],
+    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown; none knows it`],
   },
   values: { model: modelNames },
 } as const satisfies FindingDefinition;
@@ -62,7 +62,7 @@ const REQUIRED_KINDS = {
 } as const;
 
 /** A kind is "empty" if no node has any item of it. Returns the declared routes that need an empty kind, each with those `kinds`. */
-const routesOfEmptyKinds = oncePer((view: RunView) =>
+const routesOfEmptyKinds = memoizePerObject((view: RunView) =>
   declaredItems(view)
     .map((declared) => ({ ...declared, kinds: intersection(REQUIRED_KINDS[declared.item.kind], kindsThatNoNodeHas(view)) }))
     .filter(({ kinds }) => kinds.length > 0),
@@ -87,12 +87,12 @@ export const configurationEmpty = {
   outranks: ['route-missing', 'route-empty', 'rotation-names-unknown-provider', 'every-chat-fails', 'provider-down'],
   detect: {
     component: 'cluster',
-    where: (testCase, view) => failed(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
+    where: (testCase, view) => isFailedCase(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
     when(match) {
       const { view, cases } = match;
       // If only one rotation or autoselect is affected, `route-missing` reports it, even if it was the only item of its kind.
       const items = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
-      const someRouteWorks = cases.some((testCase) => isChat(testCase) && passed(testCase) && needsEmptyKind(testCase, view));
+      const someRouteWorks = cases.some((testCase) => isChat(testCase) && isPassedCase(testCase) && needsEmptyKind(testCase, view));
       return !someRouteWorks && (items.length > 1 || emptyKinds(match).includes('provider'));
     },
     suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILE_BY_KIND[kind])),
@@ -100,7 +100,7 @@ export const configurationEmpty = {
       blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
     facts: (match) => [
       `GET / lists no ${emptyKinds(match).join(' and no ')} on any node`,
-      fact`declared routes that fail for it: ${listed(match.failures, ({ cell }) => cell.route)}`,
+      factIfDefined`declared routes that fail for it: ${joinDistinct(match.failures, ({ cell }) => cell.route)}`,
     ],
   },
   values: { kinds: (match) => emptyKinds(match).join(' or ') },

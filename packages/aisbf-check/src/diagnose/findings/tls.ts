@@ -1,6 +1,6 @@
-import { flag, unique } from '../../judge/result-queries.js';
-import { fact, fromFailures, listed, nodeNames } from '../describe/fact-text.js';
-import { showCertificate } from '../describe/follow-up.js';
+import { dataFlag, unique } from '../../judge/result-queries.js';
+import { factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../describe/fact-text.js';
+import { showCertificateCommand } from '../describe/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
 // Defines the findings for TLS certificates and protocol versions.
@@ -12,13 +12,13 @@ const REISSUE_CHECK =
 
 /** Describes the TLS version that each failing node offers. The result of the check holds that version in the field `value`. */
 function offeredVersions({ failures }: Match): readonly string[] {
-  const descriptions = failures.map((testCase) => fact`${testCase.cell.node} offers ${listed(testCase, 'value')}`);
+  const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));
 }
 
 /** Returns a command that shows the certificate of the server in the first failed test case. */
 const inspectCertificate = ({ view, failures: [firstFailure] }: Match): string | undefined =>
-  firstFailure && showCertificate(view, firstFailure.cell);
+  firstFailure && showCertificateCommand(view, firstFailure.cell);
 
 export const certificateExpired = {
   id: 'certificate-expired',
@@ -103,18 +103,22 @@ export const tlsDiffers = {
     component: 'node',
     codes: ['tls-differs'],
     // `tie` means that no version has a majority. The variant `no-majority` handles that case.
-    where: (testCase) => !flag(testCase, 'tie'),
-    facts: ({ failures }) => [fact`${nodeNames(failures)} offers ${listed(failures, 'value')}`],
+    where: (testCase) => !dataFlag(testCase, 'tie'),
+    facts: ({ failures }) => [factIfDefined`${nodeNames(failures)} offers ${joinDistinct(failures, 'value')}`],
     next: inspectCertificate,
   },
-  values: { version: fromFailures('value'), majority: fromFailures('majority'), offers: (match) => offeredVersions(match).join(', ') },
+  values: {
+    version: listFromFailures('value'),
+    majority: listFromFailures('majority'),
+    offers: (match) => offeredVersions(match).join(', '),
+  },
   variants: {
     'no-majority': {
       title: 'TLS differs: {offers}',
       detect: {
         component: 'node',
         codes: ['tls-differs'],
-        where: (testCase) => flag(testCase, 'tie'),
+        where: (testCase) => dataFlag(testCase, 'tie'),
         combine: true,
         attribution: 'ambiguous',
         facts: offeredVersions,

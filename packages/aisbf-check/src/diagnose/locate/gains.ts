@@ -1,5 +1,5 @@
 import { FAILURE_RATES, NOISE_RATES } from './assumptions.js';
-import type { Members, ShareTable } from './members.js';
+import type { ExposedStrata, ShareTable } from './members.js';
 import type { Model, Models } from './models.js';
 import type { Partition } from './patterns.js';
 import type { Strata } from './strata.js';
@@ -11,13 +11,17 @@ import type { Strata } from './strata.js';
 /** Estimates the gain in log-likelihood from adding one more cause to a model, without refitting the model. */
 export interface Gains {
   /** Returns the gain at each failure rate for a cause that covers these strata. Reuses the buffer `gains` if it is given. */
-  of(members: Members, gains?: Float64Array): Float64Array;
+  of(members: ExposedStrata, gains?: Float64Array): Float64Array;
   /** The upper bound of the gain from one failure. */
   readonly perFailure: number;
 }
 
 /** Returns the log-likelihood of a cause's passed requests at each failure rate. It does not depend on the other causes. */
-function logLikelihoodOfPasses<F extends string>({ strata, shares }: Members, { passed }: Strata<F>, { values }: ShareTable): Float64Array {
+function logLikelihoodOfPasses<F extends string>(
+  { strata, shares }: ExposedStrata,
+  { passed }: Strata<F>,
+  { values }: ShareTable,
+): Float64Array {
   const passesByShareIndex = new Float64Array(values.length);
   for (let index = 0; index < strata.length; index += 1) {
     const shareIndex = shares[index] ?? 0;
@@ -55,8 +59,8 @@ function passChances(model: Model, { patterns }: Partition): Float64Array {
 
 /** Returns a function that creates the {@link Gains} estimator for any model of one run. */
 export function gainsFor<F extends string>(models: Models, strata: Strata<F>, shares: ShareTable) {
-  const cache = new Map<Members, Float64Array>();
-  const cachedPassTerm = (members: Members): Float64Array => {
+  const cache = new Map<ExposedStrata, Float64Array>();
+  const cachedPassTerm = (members: ExposedStrata): Float64Array => {
     const logs = cache.get(members) ?? logLikelihoodOfPasses(members, strata, shares);
     cache.set(members, logs);
     return logs;

@@ -1,5 +1,5 @@
 import type { Hypothesis } from './hypotheses.js';
-import type { Members, ShareTable } from './members.js';
+import type { ExposedStrata, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
 // Supports the search for components that fail as a group, such as 3 of 20 nodes. A factor is a kind of component (node), and a level is one
@@ -11,9 +11,9 @@ export interface GroupLevel {
   /** The index of the level in `Strata.levels`. */
   readonly level: number;
   /** The strata that are exposed to the level. */
-  readonly members: Members;
+  readonly members: ExposedStrata;
   /** The strata of `members` that are known to have this level. Strata whose level was only guessed are no evidence about a group. */
-  readonly known: Members;
+  readonly known: ExposedStrata;
 }
 
 /** Returns every level of a factor as a candidate member of a failing group. */
@@ -39,7 +39,7 @@ export function unionOfGroupLevels<F extends string>(
   levels: readonly GroupLevel[],
   { failing, size }: Strata<F>,
   shares: ShareTable,
-): Members {
+): ExposedStrata {
   const fullShareIndex = shares.indexOf(1);
   const shareByStratum = new Float64Array(size);
   for (const { members } of levels) {

@@ -1,4 +1,4 @@
-import type { Members, ShareTable } from './members.js';
+import type { ExposedStrata, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
 // Lists the candidate causes of failed requests. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
@@ -11,7 +11,7 @@ export interface Hypothesis {
   readonly place: number;
   readonly levels: readonly number[];
   /** The strata that the hypothesis covers. */
-  readonly members: Members;
+  readonly members: ExposedStrata;
 }
 
 /** Collects which strata each hypothesis covers, as (hypothesis, stratum, share) entries in preallocated arrays. */

@@ -2,9 +2,9 @@ import { type Gains, gainsFor } from './gains.js';
 import { type Groups, groupsOf } from './groups.js';
 import { hypothesesOf } from './hypotheses.js';
 import { shareTable } from './members.js';
-import { type Model, type Models, modelsOf } from './models.js';
+import { createModelCache, type Model, type Models } from './models.js';
 import { priorsOf } from './priors.js';
-import { search } from './search.js';
+import { searchBestModel } from './search.js';
 import type { Strata } from './strata.js';
 import { suspectsOf } from './suspects.js';
 
@@ -43,7 +43,7 @@ export function investigate<F extends string>(strata: Strata<F>, options: Locate
   // A suspect combines the hypotheses that the observations cannot distinguish.
   const suspects = suspectsOf(hypotheses, strata, shares, priors, options);
   const groups = groupsOf(options.grouped, hypotheses, strata, shares, priors.logOfGroups);
-  const models = modelsOf(strata, shares);
+  const models = createModelCache(strata, shares);
   const gainsOf = gainsFor(models, strata, shares);
-  return { models, groups, gainsOf, best: search({ models, suspects, groups, gainsOf }) };
+  return { models, groups, gainsOf, best: searchBestModel({ models, suspects, groups, gainsOf }) };
 }

@@ -2,7 +2,7 @@
  * The requests that are exposed to a suspected cause of failures. They are given as strata: a stratum is a set of requests with the same node,
  * route and so on.
  */
-export interface Members {
+export interface ExposedStrata {
   /** The indexes of the exposed strata, in ascending order. */
   readonly strata: Int32Array;
   /** For each entry of `strata`, the probability of exposure (its "share"), as an index in {@link ShareTable.values}. */

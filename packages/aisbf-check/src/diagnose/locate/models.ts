@@ -1,7 +1,7 @@
 import { LOG_ANOTHER_CAUSE } from './assumptions.js';
 import { type Fit, fitRates } from './fit.js';
 import type { ShareTable } from './members.js';
-import { dividedBy, type Partition, type Patterns, patternsWith, undivided } from './patterns.js';
+import { type Partition, type Patterns, partitionWithoutSuspects, partitionWithSuspect, patternsWith } from './patterns.js';
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
@@ -38,7 +38,7 @@ const modelKey = (suspects: readonly HypothesisGroup[]): string =>
     .join('|');
 
 /** Creates a cache that fits each set of suspects only once. */
-export function modelsOf<F extends string>(strata: Strata<F>, shares: ShareTable): Models {
+export function createModelCache<F extends string>(strata: Strata<F>, shares: ShareTable): Models {
   const cache = new Map<string, Model>();
   const partitions = new Map<Model, Partition>();
   const fitOnce = (suspects: readonly HypothesisGroup[], patternsOf: () => Patterns): Model => {
@@ -51,9 +51,9 @@ export function modelsOf<F extends string>(strata: Strata<F>, shares: ShareTable
     return newModel;
   };
   // A partition starts with all strata in one pattern, and each suspect splits it further.
-  const initialPartition = undivided(strata);
+  const initialPartition = partitionWithoutSuspects(strata);
   const partitionBy = (suspects: readonly HypothesisGroup[]): Partition =>
-    suspects.reduce((partition, suspect) => dividedBy(partition, suspect, strata, shares), initialPartition);
+    suspects.reduce((partition, suspect) => partitionWithSuspect(partition, suspect, strata, shares), initialPartition);
   const partitionOf = (model: Model): Partition => {
     const partition = partitions.get(model) ?? partitionBy(model.suspects);
     partitions.set(model, partition);

@@ -29,7 +29,7 @@ export interface Partition {
 }
 
 /** Returns the partition without suspects, which has a single pattern. */
-export function undivided<F extends string>(strata: Strata<F>): Partition {
+export function partitionWithoutSuspects<F extends string>(strata: Strata<F>): Partition {
   const sum = (counts: Float64Array): Float64Array => Float64Array.of(counts.reduce((all, count) => all + count, 0));
   const patterns = {
     count: 1,
@@ -112,7 +112,7 @@ export const patternsWith = <F extends string>(
 ): Patterns => divide(partition, suspect, strata, shares).patterns;
 
 /** Returns the partition after adding a suspect. */
-export function dividedBy<F extends string>(
+export function partitionWithSuspect<F extends string>(
   partition: Partition,
   suspect: HypothesisGroup,
   strata: Strata<F>,

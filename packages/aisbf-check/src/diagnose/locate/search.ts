@@ -2,7 +2,7 @@ import { logPriorOfRates, MAX_CAUSES } from './assumptions.js';
 import type { Gains } from './gains.js';
 import type { Groups } from './groups.js';
 import type { Model, Models } from './models.js';
-import { EVERYTHING, type HypothesisGroup } from './suspects.js';
+import { ALL_REQUESTS_SUSPECT_ID, type HypothesisGroup } from './suspects.js';
 
 // Searches for the model that best explains which requests failed. A model is a set of suspects (possible causes), and its score is a log
 // probability. Fitting a model is expensive, so a cheap estimate, the "gain", selects the suspects that are worth adding.
@@ -91,7 +91,7 @@ const promising = (proposals: readonly Proposal[], { limit, maxGap }: Budget): r
 const bestModel = (models: readonly Model[]): Model | undefined =>
   models.reduce<Model | undefined>((leader, model) => (leader === undefined || model.score > leader.score ? model : leader), undefined);
 
-const isEverything = ({ id }: HypothesisGroup): boolean => id === EVERYTHING;
+const isEverything = ({ id }: HypothesisGroup): boolean => id === ALL_REQUESTS_SUSPECT_ID;
 
 /** Fits the promising models that have one more suspect. */
 type Extensions = (model: Model, budget: Budget) => readonly Model[];
@@ -145,7 +145,7 @@ function hillClimb(start: Model, neighbours: (model: Model) => readonly Model[])
  * Finds the model (set of suspected causes) that best explains the failure counts, by beam search and then hill climbing. Every fitted model
  * stays in `models`. "Everything fails sometimes" partly mimics several causes and would mislead the beam search, so it is a separate start.
  */
-export function search(space: SearchSpace): Model {
+export function searchBestModel(space: SearchSpace): Model {
   const { models, suspects } = space;
   const proposalsFor = proposer(space);
   const extensions =

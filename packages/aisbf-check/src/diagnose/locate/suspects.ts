@@ -1,7 +1,7 @@
 import { groupAliasedHypotheses, type Projected } from './aliased-hypotheses.js';
 import type { Hypothesis } from './hypotheses.js';
 import { logSumExp } from './log-sum.js';
-import type { Members, ShareTable } from './members.js';
+import type { ExposedStrata, ShareTable } from './members.js';
 import type { Priors } from './priors.js';
 import type { Strata } from './strata.js';
 
@@ -9,7 +9,7 @@ import type { Strata } from './strata.js';
 // value (aisbf-2) of a factor (node), given as an index. Hypotheses are "aliased" if no request of this run can distinguish them.
 
 /** The id of the suspect that covers all requests. */
-export const EVERYTHING = '*';
+export const ALL_REQUESTS_SUSPECT_ID = '*';
 
 /** A suspect: a set of aliased hypotheses. */
 export interface HypothesisGroup {
@@ -22,14 +22,14 @@ export interface HypothesisGroup {
    */
   readonly parts: readonly string[];
   /** The strata that are exposed to the suspect. A stratum is a set of requests with the same levels. */
-  readonly members: Members;
+  readonly members: ExposedStrata;
   /** The weighted number of failed requests that may have been exposed to it. */
   readonly failures: number;
   readonly logPrior: number;
 }
 
 /** Totals the failed requests of the given strata. Only the first `failing` strata have failures. */
-export function failuresOf({ strata, failing }: Members, failed: Float64Array): number {
+export function failuresOf({ strata, failing }: ExposedStrata, failed: Float64Array): number {
   let sum = 0;
   for (let index = 0; index < failing; index += 1) sum += failed[strata[index] ?? 0] ?? 0;
   return sum;
@@ -38,7 +38,7 @@ export function failuresOf({ strata, failing }: Members, failed: Float64Array): 
 /** Returns a key for the components that a hypothesis blames. A level that is no component, such as a check, is left out. */
 function componentKeyOf(levels: readonly number[], isScope: (level: number) => boolean): string {
   const componentLevels = levels.filter((level) => !isScope(level));
-  return componentLevels.length === 0 ? EVERYTHING : componentLevels.join('+');
+  return componentLevels.length === 0 ? ALL_REQUESTS_SUSPECT_ID : componentLevels.join('+');
 }
 
 /**
@@ -76,7 +76,7 @@ export function suspectsOf<F extends string>(
       if (representative === undefined || representative.members.failing === 0) return [];
       return [
         {
-          id: representative.levels.join('+') || EVERYTHING,
+          id: representative.levels.join('+') || ALL_REQUESTS_SUSPECT_ID,
           parts: [componentKeyOf(representative.levels, isScope)],
           alternatives: simplest.map(({ levels }) => levels),
           members: representative.members,

@@ -1,4 +1,4 @@
-import { casesNamed, directChats, failed, isChat, isOfCheck, providersOf, text, unique } from '../../judge/result-queries.js';
+import { casesWithIds, dataString, directChats, isChat, isFailedCase, isOfCheck, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { specOf } from '../../specs/spec-of.js';
 import type { Claim } from '../rule.js';
@@ -18,10 +18,10 @@ export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
 
 /** True if the chat was not sent because its provider had already failed, and another failure could make the nodes suspend that provider. */
 export const isSkippedForProvider = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && text(testCase, 'because') === 'would-trip-cooldown';
+  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
 
 /** Returns the ids of the declared routes whose chats may reach one of these providers. */
-export function routesOver(view: RunView, providers: readonly string[]): readonly string[] {
+export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {
   const chats = directChats(view).filter((chat) => providersOf(chat).some((id) => providers.includes(id)));
   const routeIds = chats.map(({ cell }) => cell.route).filter((id) => id !== undefined);
   return unique(routeIds);
@@ -30,6 +30,6 @@ export function routesOver(view: RunView, providers: readonly string[]): readonl
 /** Raises a claim (a proposed finding) from a warning to an error if it explains why a declared route failed. */
 export function withSeverityOfRoutes(view: RunView, claim: Claim): Claim {
   if (claim.finding.severity !== 'warning') return claim;
-  const breaksRoute = casesNamed(view, claim.explains).some((testCase) => failed(testCase) && testsDeclaredRoute(view, testCase));
+  const breaksRoute = casesWithIds(view, claim.explains).some((testCase) => isFailedCase(testCase) && testsDeclaredRoute(view, testCase));
   return breaksRoute ? { ...claim, finding: { ...claim.finding, severity: 'error' } } : claim;
 }

@@ -1,13 +1,13 @@
 import type { Check, CheckContext } from '../../checks/core/check.js';
-import { isUndeclared } from '../../checks/core/results.js';
-import { casesOf, hasCode, hasErrorClass, text } from '../../judge/result-queries.js';
+import { isSkippedForMissingSetting } from '../../checks/core/results.js';
+import { casesOfCheck, dataString, hasCode, hasErrorClass } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Allowance, Effect } from '../../model/effect.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
-import { gapsIn, isNarrowed } from '../../record/gaps.js';
+import { isFilteredOrShard, missingShardsIn } from '../../record/gaps.js';
 import { specCases, specOfCase } from '../specs/spec-cases.js';
 import { testsDeclaredRoute } from './declared-routes.js';
 
@@ -65,12 +65,12 @@ function possibleChecks(view: RunView, checks: readonly Check[]): readonly strin
       if (notApplicableIds.has(id)) return false;
       const known = checks.find((check) => check.id === id);
       // A check that ran but is not loaded now cannot be judged. It stays required, so that it does not count as passed.
-      return known === undefined ? casesOf(view, id).length > 0 : canPass(known, view.ctx);
+      return known === undefined ? casesOfCheck(view, id).length > 0 : canPass(known, view.ctx);
     });
 }
 
 /** A required check that has no test case to evaluate. */
-export interface Unmet {
+export interface UnmetCheck {
   readonly check: string;
   /** The reason, or undefined if the run does not know the check. */
   readonly why: string | undefined;
@@ -80,13 +80,13 @@ export interface Unmet {
  * Returns the required checks that had nothing to evaluate: they do not apply to this cluster, do not exist, or produced no test case.
  * Having no test case is accepted in a filtered or incomplete run.
  */
-export function unmetChecks(view: RunView, checks: readonly Check[]): readonly Unmet[] {
+export function unmetChecks(view: RunView, checks: readonly Check[]): readonly UnmetCheck[] {
   const { planned, started } = view.record;
   if (planned === undefined) return [];
   const hasRequireList = view.ctx.cluster.require !== undefined;
   const notApplicableReasons = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
-  return requiredChecks(view, checks).flatMap((id): readonly Unmet[] => {
-    const testCases = casesOf(view, id);
+  return requiredChecks(view, checks).flatMap((id): readonly UnmetCheck[] => {
+    const testCases = casesOfCheck(view, id);
     const notApplicableReason = notApplicableReasons.get(id);
     if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
     if (testCases.length > 0) {
@@ -95,7 +95,7 @@ export function unmetChecks(view: RunView, checks: readonly Check[]): readonly U
     }
     const isKnownCheck = started.checks.some((check) => check.id === id);
     if (!isKnownCheck) return [{ check: id, why: undefined }];
-    const isPartialRun = isNarrowed(started) || gapsIn(view.record).length > 0;
+    const isPartialRun = isFilteredOrShard(started) || missingShardsIn(view.record).length > 0;
     return isPartialRun ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
   });
 }
@@ -113,14 +113,14 @@ export const failsRun = ({ waived, severity }: Finding, failOn: Severity = 'erro
 export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
   const { view, findings, checks, failOn } = input;
   if (findings.some((finding) => failsRun(finding, failOn))) return 1;
-  if (gapsIn(view.record).length > 0) return 2;
+  if (missingShardsIn(view.record).length > 0) return 2;
   if (!view.cells.some(({ verdict }) => verdict.status === 'pass' || verdict.status === 'fail')) return 2;
-  return openCases(input).length > 0 || unmetChecks(view, checks).length > 0 ? 2 : 0;
+  return unexplainedInconclusiveCases(input).length > 0 || unmetChecks(view, checks).length > 0 ? 2 : 0;
 }
 
 /** True if the test case may stay without a result, without making the run inconclusive. */
 function isExcused(testCase: JudgedCase, view: RunView): boolean {
-  const skipReason = text(testCase, 'because');
+  const skipReason = dataString(testCase, 'because');
   // This identity does not call the route; another one does.
   if (skipReason === 'not-a-caller') return true;
   const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
@@ -131,7 +131,7 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
     return isOptional || (lacksPermission && !isRequired);
   }
   // The cluster file does not declare something that the test case needs.
-  const lacksDeclaration = isUndeclared(testCase.verdict);
+  const lacksDeclaration = isSkippedForMissingSetting(testCase.verdict);
   return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }
 
@@ -139,7 +139,11 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
 const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
 /** Returns the open test cases: those of required checks that neither passed nor failed, and that no finding explains. */
-export function openCases({ view, explained, checks }: Pick<ExitCodeInput, 'view' | 'explained' | 'checks'>): readonly JudgedCase[] {
+export function unexplainedInconclusiveCases({
+  view,
+  explained,
+  checks,
+}: Pick<ExitCodeInput, 'view' | 'explained' | 'checks'>): readonly JudgedCase[] {
   const required = new Set(requiredChecks(view, checks));
   return view.cells.filter((testCase) => {
     const { status } = testCase.verdict;

@@ -1,9 +1,9 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { casesNamed, isChat, isOfCheck } from '../../judge/result-queries.js';
+import { casesWithIds, isChat, isOfCheck } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { TestCase } from '../../model/test-case.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
 /**
@@ -15,15 +15,15 @@ const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
 /** Returns the blocked test cases of those checks. The result is cached for each run. */
-const blockedAspectCases = oncePer(({ cells: testCases }: RunView) =>
-  testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)),
+const blockedAspectCases = memoizePerObject(({ cells: testCases }: RunView) =>
+  testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
 );
 
 /** Extends a claim (a proposed finding) to the latency, cost and streaming test cases that were blocked by a chat it explains. */
-export function withAspects(view: RunView, claim: Claim): Claim {
+export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
   const blocked = blockedAspectCases(view);
   if (blocked.length === 0) return claim;
-  const chats = casesNamed(view, claim.explains).filter(isChat);
+  const chats = casesWithIds(view, claim.explains).filter(isChat);
   // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
   const keys = new Set(chats.flatMap(({ cell: chat }) => [chatKey(chat, chat.node), chatKey(chat, undefined)]));
   const alsoExplained = blocked.filter(({ cell: testCase }) => keys.has(chatKey(testCase, testCase.node)));

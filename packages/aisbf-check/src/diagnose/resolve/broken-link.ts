@@ -1,4 +1,4 @@
-import { casesNamed, hasCode, judged, type ResultCode, unique } from '../../judge/result-queries.js';
+import { casesWithIds, hasCode, isConclusive, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
@@ -41,7 +41,7 @@ function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
 }
 
 /** True if the test case passed, or failed for another reason than a missing response. */
-const responded = (testCase: JudgedCase): boolean => judged(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
+const responded = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
 /** Returns the vantage points from which any of these test cases got a response. */
 function reachedFrom(failures: readonly JudgedCase[], others: readonly VantageView[]): readonly string[] {
@@ -64,10 +64,10 @@ function findingFor(claim: Claim, from: string): NamedFinding {
  * Replaces a claim that a component is unreachable with one that blames the link, if another vantage point reaches the component.
  * Returns undefined for any other claim, and if no vantage point reaches the component.
  */
-export function brokenLink(claim: Claim, view: VantageView, others: readonly VantageView[]): Claim | undefined {
+export function blameLinkIfReachable(claim: Claim, view: VantageView, others: readonly VantageView[]): Claim | undefined {
   const { id, culprits, facts, next } = claim.finding;
   if (!UNREACHABLE_FINDINGS.includes(id) && !DROPPED_CONNECTION_FINDINGS.includes(id)) return undefined;
-  const explained = casesNamed(view, claim.explains);
+  const explained = casesWithIds(view, claim.explains);
   const unanswered = explained.filter((testCase) => gotNoResponse(testCase, claim));
   const reached = reachedFrom(unanswered, others);
   if (reached.length === 0) return undefined;

@@ -1,5 +1,5 @@
 import { groupBy, maxBy, partition } from 'es-toolkit';
-import { didNotPass, failed } from '../../judge/result-queries.js';
+import { didNotPass, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
@@ -108,6 +108,6 @@ export function choose(
 /** Applies {@link choose} to the test cases of a run. */
 export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const { cells: testCases } = view;
-  const [failing, inconclusive] = partition(testCases.filter(didNotPass), failed);
+  const [failing, inconclusive] = partition(testCases.filter(didNotPass), isFailedCase);
   return choose(claims, new Set(failing.map(({ id }) => id)), new Set(inconclusive.map(({ id }) => id)));
 }

@@ -1,9 +1,9 @@
-import { casesNamed, failed, judged, unique } from '../../judge/result-queries.js';
+import { casesWithIds, isConclusive, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { VantageView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import type { Claim } from '../rule.js';
-import { brokenLink, caseName } from './broken-link.js';
+import { blameLinkIfReachable, caseName } from './broken-link.js';
 
 // Combines the diagnoses of a cluster that was tested from several machines, called vantage points. A claim is a proposed finding.
 // A `VantageView` holds the name (`vantage`) and the test cases (`cells`) of one vantage point. `caseName` identifies a test case across them.
@@ -19,16 +19,16 @@ function resultsElsewhere(
   equalClaims: readonly VantageClaim[],
   vantages: readonly VantageView[],
 ): { readonly from: readonly string[]; readonly failed: number } {
-  const failedCases = equalClaims.flatMap(({ view, claim }) => casesNamed(view, claim.explains).filter(failed));
+  const failedCases = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failedCases.map(caseName));
   const otherVantages = vantages.filter((vantage) => !equalClaims.some(({ view }) => view === vantage));
   const results = otherVantages.map(({ vantage, cells: testCases }) => ({
     vantage,
-    sameCases: testCases.filter((testCase) => judged(testCase) && failedKeys.has(caseName(testCase))),
+    sameCases: testCases.filter((testCase) => isConclusive(testCase) && failedKeys.has(caseName(testCase))),
   }));
   return {
     from: results.filter(({ sameCases }) => sameCases.length > 0).map(({ vantage }) => vantage),
-    failed: results.reduce((sum, { sameCases }) => sum + sameCases.filter(failed).length, 0),
+    failed: results.reduce((sum, { sameCases }) => sum + sameCases.filter(isFailedCase).length, 0),
   };
 }
 
@@ -64,10 +64,13 @@ const claimKey = ({ finding }: Claim): string => `${finding.id}: ${suspectsName(
  * Runs `claimsFrom` for each vantage point separately, and merges equal claims. If a component responds to one vantage point and not to
  * another, the link is blamed.
  */
-export function claimsAcross(vantages: readonly VantageView[], claimsFrom: (view: VantageView) => readonly Claim[]): readonly Claim[] {
+export function claimsAcrossVantages(
+  vantages: readonly VantageView[],
+  claimsFrom: (view: VantageView) => readonly Claim[],
+): readonly Claim[] {
   const claimed = vantages.flatMap((view): readonly VantageClaim[] => {
     const others = vantages.filter((other) => other !== view);
-    return claimsFrom(view).map((claim) => ({ view, claim: brokenLink(claim, view, others) ?? claim }));
+    return claimsFrom(view).map((claim) => ({ view, claim: blameLinkIfReachable(claim, view, others) ?? claim }));
   });
   const byKey = new Map<string, VantageClaim[]>();
   for (const vantageClaim of claimed) {

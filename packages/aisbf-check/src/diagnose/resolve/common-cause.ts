@@ -1,4 +1,4 @@
-import { nodesOf } from '../../judge/result-queries.js';
+import { probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Attribution } from '../locate/cases/attribution.js';
@@ -95,6 +95,6 @@ export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]):
   if (!mayHaveCommonCause(view, claims)) return claims;
   // No test case is excluded as explained, so the statistics see all failures.
   const attributions = attributionsOf(view, new Set());
-  const { claims: remaining, causes } = replaceSymptoms(claims, attributions, nodesOf(view));
+  const { claims: remaining, causes } = replaceSymptoms(claims, attributions, probedNodesOf(view));
   return [...remaining, ...locatedClaims(view, causes)];
 }

@@ -2,12 +2,12 @@ import type { RunView } from '../../judge/run-view.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';
 import type { Attribution } from '../locate/cases/attribution.js';
 import type { Claim } from '../rule.js';
-import { withAspects } from './aspects.js';
+import { withCasesBlockedByChats } from './aspects.js';
 
 /** Converts attributions (causes of failures that were found statistically) into claims (proposed findings). */
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
   attributions.map((attribution) => {
     const claim = attributedClaim(view, attribution);
     // A failed chat also leaves its latency, cost and streaming test cases without a result, so the claim is extended to explain those.
-    return withAspects(view, claim);
+    return withCasesBlockedByChats(view, claim);
   });

@@ -1,21 +1,21 @@
 import { countBy, maxBy, partition } from 'es-toolkit';
 import {
-  casesNamed,
-  count,
+  casesWithIds,
+  dataNumber,
   didNotPass,
-  failed,
   failedWith,
   hasCode,
+  isFailedCase,
   isOfCheck,
   type ResultCode,
-  servedNode,
+  servingNodeOf,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failuresIn } from '../../patterns/sample.js';
-import type { Series } from '../../patterns/series.js';
-import { sourcesIn } from '../../patterns/sources.js';
-import { isBlocked } from '../facts/consequences.js';
-import { isNamedBy, patternOfSeries, restsOn, seriesIn, suspectsAt } from '../facts/failure-patterns.js';
+import type { RequestSeries } from '../../patterns/series.js';
+import { failureOriginsIn } from '../../patterns/sources.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
+import { blamesSuspectsOf, isBasedOnFailureIn, patternOfSeries, requestSeriesOfRun, suspectsOfSeries } from '../facts/failure-patterns.js';
 import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
@@ -35,29 +35,29 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
 ];
 
 /** True if a failure at the source affected the test case, either in a recorded request or in one that only its result reveals. */
-function isAffectedBy(view: RunView, testCase: JudgedCase, source: Series): boolean {
-  if (restsOn(testCase, source)) return true;
+function isAffectedBy(view: RunView, testCase: JudgedCase, source: RequestSeries): boolean {
+  if (isBasedOnFailureIn(testCase, source)) return true;
   const needsStore = (id: string): boolean =>
     Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'));
   const usesSource = source.site.every(({ kind, id }) => {
     if (kind === 'store') return needsStore(id);
-    return kind === 'node' ? servedNode(testCase) === id : testCase.cell.entry === 'balancer';
+    return kind === 'node' ? servingNodeOf(testCase) === id : testCase.cell.entry === 'balancer';
   });
   const endsAtStore = source.site.at(-1)?.kind === 'store';
   const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
   // `basis.author` is the component that produced the failing response.
-  const isErrorOfUnknownOrigin = count(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
-  return usesSource && (isBlocked(testCase) || isErrorOfUnknownOrigin || (endsAtStore && isStoreSymptom));
+  const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
+  return usesSource && (isBlockedByOtherFailure(testCase) || isErrorOfUnknownOrigin || (endsAtStore && isStoreSymptom));
 }
 
 /** Builds the fallback claim for a source that no existing claim blames. It quotes the most frequent error message. */
-function generalClaim(source: Series): Claim {
+function generalClaim(source: RequestSeries): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const countByMessage = countBy(failuresIn(source.samples), ({ said: errorMessage }) => errorMessage ?? '');
   const [message, times] = maxBy(Object.entries(countByMessage), ([, occurrences]) => occurrences) ?? [];
   return makeClaim('one-source', {
     finding: { id: 'requests-fail', variants: [site, patternOfSeries(source)?.pattern], values: {} },
-    suspects: suspectsAt(source),
+    suspects: suspectsOfSeries(source),
     facts: [`${times} x ${message}`],
     explains: [],
     comparedWith: 'same-checks',
@@ -65,40 +65,41 @@ function generalClaim(source: Series): Claim {
 }
 
 /** True if the source is a link, and a claim that is more than a warning already blames one of its ends. */
-function hasFaultyEnd(claims: readonly Claim[], { site }: Series): boolean {
+function hasFaultyEnd(claims: readonly Claim[], { site }: RequestSeries): boolean {
   const isLink = site.length > 1;
-  const blamesAnEnd = (claim: Claim): boolean => site.some((end) => isNamedBy(claim, { site: [end], samples: [] }));
+  const blamesAnEnd = (claim: Claim): boolean => site.some((end) => blamesSuspectsOf(claim, { site: [end], samples: [] }));
   return isLink && claims.some((claim) => claim.finding.severity !== 'warning' && blamesAnEnd(claim));
 }
 
-function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Series): readonly Claim[] {
+function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: RequestSeries): readonly Claim[] {
   const { cells: testCases } = view;
   const effects = testCases.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
   const effectIds = new Set(effects.map(({ id }) => id));
   const overlapping = claims.filter(({ explains }) => explains.some((id) => effectIds.has(id)));
-  if (!effects.some((testCase) => restsOn(testCase, source))) return claims;
+  if (!effects.some((testCase) => isBasedOnFailureIn(testCase, source))) return claims;
   // A claim about a setting is kept, because it says why requests fail and not only where.
   const blamesSetting = overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting');
   if (blamesSetting) return claims;
-  const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesNamed(view, claim.restsOn ?? claim.explains);
+  const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesWithIds(view, claim.restsOn ?? claim.explains);
   // A claim is a symptom if the source accounts for all its failures or, without failures, for all its evidence.
   const isSymptom = (claim: Claim): boolean => {
     const evidenceCases = evidenceCasesOf(claim);
-    const failures = evidenceCases.filter(failed);
+    const failures = evidenceCases.filter(isFailedCase);
     return (failures.length > 0 ? failures : evidenceCases).every(({ id }) => effectIds.has(id));
   };
-  const countCasesAtSource = (claim: Claim): number => evidenceCasesOf(claim).filter((testCase) => restsOn(testCase, source)).length;
+  const countCasesAtSource = (claim: Claim): number =>
+    evidenceCasesOf(claim).filter((testCase) => isBasedOnFailureIn(testCase, source)).length;
   // Among the claims that already blame the source, the one with the most evidence there absorbs the symptoms.
   const sourceClaim = maxBy(
-    overlapping.filter((claim) => isNamedBy(claim, source) && (countCasesAtSource(claim) > 0 || !isSymptom(claim))),
+    overlapping.filter((claim) => blamesSuspectsOf(claim, source) && (countCasesAtSource(claim) > 0 || !isSymptom(claim))),
     countCasesAtSource,
   );
   const [symptoms, others] = partition(claims, (claim) => claim === sourceClaim || (overlapping.includes(claim) && isSymptom(claim)));
   const explained = new Set(others.flatMap(({ explains }) => explains));
-  const hasUnexplainedFailure = effects.some((testCase) => !explained.has(testCase.id) && restsOn(testCase, source));
+  const hasUnexplainedFailure = effects.some((testCase) => !explained.has(testCase.id) && isBasedOnFailureIn(testCase, source));
   if (symptoms.length === 0 && !hasUnexplainedFailure) return claims;
   // If one end of a link is already blamed, inconclusive test cases alone do not justify a finding about the link.
-  if (symptoms.length === 0 && !effects.some(failed) && hasFaultyEnd(claims, source)) return claims;
+  if (symptoms.length === 0 && !effects.some(isFailedCase) && hasFaultyEnd(claims, source)) return claims;
   const symptomIds = symptoms.flatMap((symptom) => symptom.explains);
   const unexplainedIds = [...effectIds].filter((id) => !explained.has(id));
   const explains = [...new Set([...symptomIds, ...unexplainedIds])];
@@ -111,5 +112,5 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Se
 export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const isFromSeveralMachines = view.vantages !== undefined;
   if (isFromSeveralMachines || !view.cells.some(didNotPass)) return claims;
-  return sourcesIn(seriesIn(view)).reduce((remaining, source) => mergeClaimsOfSource(view, remaining, source), claims);
+  return failureOriginsIn(requestSeriesOfRun(view)).reduce((remaining, source) => mergeClaimsOfSource(view, remaining, source), claims);
 }

@@ -1,5 +1,5 @@
-import { isUndeclared } from '../../checks/core/results.js';
-import { casesNamed, dataIs, failed, hasCode } from '../../judge/result-queries.js';
+import { isSkippedForMissingSetting } from '../../checks/core/results.js';
+import { casesWithIds, dataFieldIs, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -32,7 +32,8 @@ const probesOf = ({ verdict }: JudgedCase, { seen: observationsByKey }: RunView)
 /** True if the test case lacks a result because of the run, its permissions, the cluster file or this machine. */
 function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   const { data } = testCase.verdict;
-  if (isUndeclared(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because'])) return true;
+  if (isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because']))
+    return true;
   // The code `observer-failed` reports a problem on the machine that runs the tests. With the reason `busy`, a finding may still explain it.
   if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
   return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
@@ -84,21 +85,21 @@ const SPECIFIC_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provid
 
 /** True if the test case needed the results of other test cases. */
 const needsOtherResults = (testCase: JudgedCase): boolean =>
-  hasCode(testCase, 'need-missing') || dataIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
+  hasCode(testCase, 'need-missing') || dataFieldIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
 
 /** Tests whether one finding explains why a test case has no result. */
 type Explainer = (testCase: JudgedCase, failedProbes: readonly Observation[]) => boolean;
 
 function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Explainer {
   const specificSuspects = finding.culprits.filter(({ factor }) => SPECIFIC_FACTORS.includes(factor));
-  const explainedCases = casesNamed(view, cells);
+  const explainedCases = casesWithIds(view, cells);
   // A shared suspect such as a store affects every target where the finding has a failed probe, and the balancer in front of such a node.
   const isShared = specificSuspects.length < finding.culprits.length;
   const affectedTargets = new Set(
     isShared ? explainedCases.flatMap((testCase) => probesOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
   );
   if ([...affectedTargets].some((target) => target.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
-  const failingChecks = new Set(explainedCases.filter(failed).map(({ cell }) => cell.check));
+  const failingChecks = new Set(explainedCases.filter(isFailedCase).map(({ cell }) => cell.check));
   return (testCase, failedProbes) => {
     // A test case without a failed probe is explained if it depends on other test cases of its check, and the finding explains failures there.
     if (failedProbes.length === 0) return needsOtherResults(testCase) && failingChecks.has(testCase.cell.check);
@@ -135,7 +136,7 @@ export function missingResults(view: RunView, known: readonly ExplainingFinding[
   const seriousIds = new Set(serious.flatMap(({ cells }) => cells));
   const wasSkipped = (testCase: JudgedCase): boolean => hasCode(testCase, 'withheld');
   // A chat is skipped after another chat with the same provider has failed. These are the test cases that can have caused such a skip.
-  const triggers = [...casesNamed(view, seriousIds), ...directlyExplained].filter((testCase) => !wasSkipped(testCase));
+  const triggers = [...casesWithIds(view, seriousIds), ...directlyExplained].filter((testCase) => !wasSkipped(testCase));
   const heldBack = withoutResult.filter(
     (testCase) => wasSkipped(testCase) && triggers.some((trigger) => mayBeSkippedBecauseOf(testCase, trigger)),
   );

@@ -1,5 +1,5 @@
 import { allChecks } from '../../checks/registry.js';
-import { casesNamed, failed, hasCode, type ResultCode } from '../../judge/result-queries.js';
+import { casesWithIds, hasCode, isFailedCase, type ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { catalogue } from '../findings/catalogue.js';
 import { detectionsOf } from '../findings/definition.js';
@@ -20,7 +20,7 @@ const KNOWN_CODES: readonly ResultCode[] = [
 
 /** True if the test case failed with a result code that cannot be random, and that no finding definition handles. */
 function isUnhandledFailure(testCase: JudgedCase): boolean {
-  const isDefiniteFailure = failed(testCase) && !mayBeChance(testCase);
+  const isDefiniteFailure = isFailedCase(testCase) && !mayBeChance(testCase);
   if (!isDefiniteFailure || hasCode(testCase, ...KNOWN_CODES)) return false;
   // Only built-in checks count. A custom check uses its own code for any failure, even for the effect of a known cause.
   return allChecks.some(({ id }) => id === testCase.cell.check);
@@ -39,7 +39,7 @@ export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly C
   const isGuess = ({ restsOn, explains }: Claim): boolean => {
     const hidesUnhandledFailure = explains.some((id) => unhandledIds.has(id));
     if (restsOn === undefined || !hidesUnhandledFailure) return false;
-    return casesNamed(view, restsOn).every((testCase) => failed(testCase) && mayBeChance(testCase));
+    return casesWithIds(view, restsOn).every((testCase) => isFailedCase(testCase) && mayBeChance(testCase));
   };
   return unhandledIds.size === 0 ? claims : claims.filter((claim) => !isGuess(claim));
 }

@@ -1,4 +1,4 @@
-import { casesNamed, failed, providersOf } from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isProviderCode } from '../facts/controls.js';
 import { isBlockedByCooldown } from '../locate/cases/observations.js';
@@ -9,7 +9,7 @@ import type { Claim } from '../rule.js';
 
 /** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
 const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boolean =>
-  failed(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));
+  isFailedCase(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));
 
 /**
  * Keeps a claim about other failures from also taking the credit for a cooldown. A test case in cooldown is removed from such a claim if:
@@ -20,12 +20,12 @@ export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]
   const { cells: testCases } = view;
   const cooldownIds = new Set(testCases.filter(isBlockedByCooldown).map(({ id }) => id));
   if (cooldownIds.size === 0) return claims;
-  const casesByClaim = claims.map((claim) => casesNamed(view, claim.explains));
-  const casesOfFailureFreeClaims = casesByClaim.filter((cases) => !cases.some(failed)).flat();
+  const casesByClaim = claims.map((claim) => casesWithIds(view, claim.explains));
+  const casesOfFailureFreeClaims = casesByClaim.filter((cases) => !cases.some(isFailedCase)).flat();
   const idsExplainedElsewhere = new Set(casesOfFailureFreeClaims.map(({ id }) => id));
   return claims.map((claim, index) => {
     const cases = casesByClaim[index] ?? [];
-    if (!cases.some(failed)) return claim;
+    if (!cases.some(isFailedCase)) return claim;
     const isCausedByClaim = (cooldown: JudgedCase): boolean => cases.some((other) => causesCooldown(other, providersOf(cooldown)));
     const removableCooldowns = cases.filter(({ id }) => cooldownIds.has(id) && idsExplainedElsewhere.has(id));
     const unrelatedIds = new Set(removableCooldowns.filter((cooldown) => !isCausedByClaim(cooldown)).map(({ id }) => id));

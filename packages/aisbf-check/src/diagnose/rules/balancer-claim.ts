@@ -1,6 +1,6 @@
-import { nodesOf } from '../../judge/result-queries.js';
+import { probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { probeBalancer } from '../describe/follow-up.js';
+import { balancerLoopCommand } from '../describe/follow-up.js';
 import { balancerSuspect } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
@@ -8,10 +8,10 @@ import type { Claim } from '../rule.js';
 type BalancerClaimParts = Pick<ClaimParts, 'finding' | 'facts' | 'explains'> & Partial<Omit<ClaimParts, 'finding'>>;
 
 /** Returns a command that sends enough requests through the balancer to reach each node twice, with 2 to spare. */
-const probeEachNodeTwice = (view: RunView): string => probeBalancer(view, 2 * nodesOf(view).length + 2);
+const probeEachNodeTwice = (view: RunView): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
 /** Builds a claim (a proposed finding) that blames the balancer. The fields of `overrides` replace the defaults. */
-export function againstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
+export function claimAgainstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
   // A `reach` test case checks that the balancer sends requests to a node. If only those fail, there is no failed request for the user to
   // repeat. The suggested command (`next`) then shows which nodes the balancer chooses.
   const isOnlyAboutReach = overrides.explains.every(({ cell: testCase }) => testCase.part === 'reach');

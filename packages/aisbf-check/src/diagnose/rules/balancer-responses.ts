@@ -1,14 +1,14 @@
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import {
-  casesOf,
+  balancerReachCases,
+  balancerReadsCase,
+  casesOfCheck,
+  dataFlag,
   directCasesOn,
-  failed,
   failedWith,
-  flag,
-  nodesOf,
-  passed,
-  reachCases,
-  responsesCase,
+  isFailedCase,
+  isPassedCase,
+  probedNodesOf,
   sameChatOnEachNode,
   unique,
 } from '../../judge/result-queries.js';
@@ -16,19 +16,19 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { type DetectedPattern, sampleOf } from '../../patterns/sample.js';
-import { evenWaitFacts } from '../describe/balancer-text.js';
-import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
+import { constantDelayFacts } from '../describe/balancer-text.js';
+import { balancerLoopCommand, balancerReadLoopCommand, uncachedChatCommand } from '../describe/follow-up.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { scopeFacts } from '../describe/scope-text.js';
-import { classifyBalancerErrors, classifyNoUpstream, MIN_LIMIT_MS, saysNoUpstream } from '../facts/balancer-errors.js';
-import { isBlocked } from '../facts/consequences.js';
+import { classifyBalancerErrors, classifyNoUpstream, MIN_TIMEOUT_LIKE_WAIT_MS, saysNoUpstream } from '../facts/balancer-errors.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
-import { againstBalancer } from './balancer-claim.js';
+import { claimAgainstBalancer } from './balancer-claim.js';
 
 // The diagnosis rule for errors that the load balancer generates itself. It proposes claims (possible findings), each with evidence (`facts`)
 // and a command for the user to run (`next`). In an exchange (a request with its response), `reading.isFromGateway` is true if a proxy made
@@ -59,9 +59,9 @@ const PAUSED_REQUESTS_PER_NODE = 4;
 const NODES_RESPOND_FACT = 'the nodes respond to the same requests when they are probed directly';
 
 /** True if the node also fails when it is probed directly, with no response or the same status. The balancer then only relays that failure. */
-function isRelayedFromNode(view: RunView, { http }: Responded): boolean {
+function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boolean {
   const { servedBy } = http;
-  const reached = servedBy?.node === undefined ? nodesOf(view) : [servedBy.node];
+  const reached = servedBy?.node === undefined ? probedNodesOf(view) : [servedBy.node];
   const broken = brokenNodes(view);
   return reached.some(
     (node) =>
@@ -72,54 +72,56 @@ function isRelayedFromNode(view: RunView, { http }: Responded): boolean {
 }
 
 /** Returns the test cases through the balancer that failed or were blocked because of these responses. */
-function casesFailedBy(view: RunView, errors: readonly Responded[]): readonly JudgedCase[] {
+function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[]): readonly JudgedCase[] {
   const keys = new Set(errors.map(({ request }) => request.key));
-  const responses = responsesCase(view);
-  const chats = [...casesOf(view, 'route-matrix'), ...casesOf(view, 'streaming')].filter((testCase) => {
+  const responses = balancerReadsCase(view);
+  const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((testCase) => {
     const [decisiveRequestKey = ''] = testCase.verdict.evidence;
-    const isFailedOrBlocked = failed(testCase) || isBlocked(testCase);
+    const isFailedOrBlocked = isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
     return testCase.cell.entry === BALANCER && isFailedOrBlocked && keys.has(decisiveRequestKey);
   });
   const includesResponsesCase =
     responses !== undefined && failedWith(responses, 'balancer-failed') && responses.verdict.evidence.some((key) => keys.has(key));
   // While the balancer generates errors, too few requests may get through to reach every node.
-  return [...chats, ...(includesResponsesCase ? [responses] : []), ...reachCases(view).filter(isBlocked)];
+  return [...chats, ...(includesResponsesCase ? [responses] : []), ...balancerReachCases(view).filter(isBlockedByOtherFailure)];
 }
 
 /** All responses through the balancer in their order, and the errors among them that did not come from AISBF. */
 interface BalancerTraffic {
-  readonly all: readonly Responded[];
-  readonly errors: readonly Responded[];
+  readonly all: readonly ExchangeWithResponse[];
+  readonly errors: readonly ExchangeWithResponse[];
 }
 
 function trafficThroughBalancer(view: RunView): BalancerTraffic {
-  const responses = responsesCase(view);
+  const responses = balancerReadsCase(view);
   // If the balancer blocks some paths on purpose, only chats show what applications get.
-  const isForChats = responses !== undefined && flag(responses, 'isRootClosed');
+  const isForChats = responses !== undefined && dataFlag(responses, 'isRootClosed');
   const all = exchangesWith(view, BALANCER).filter(({ request }) => !isForChats || request.method === 'POST');
   const errors = all.filter(({ reading, http }) => reading.isFromGateway && http.status >= 400 && http.status !== TOO_LARGE);
   return { all, errors };
 }
 
 /** Says how many responses were errors, and quotes their messages. */
-const errorShareFact = ({ all }: BalancerTraffic, errors: readonly Responded[]): string =>
+const errorShareFact = ({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string =>
   `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${quoteResponses(errors)}`;
 
 /** Returns a claim against the balancer if the errors made a test case fail, and otherwise no claim. */
 const claimIfAnyFailed = (
   view: RunView,
-  errors: readonly Responded[],
+  errors: readonly ExchangeWithResponse[],
   parts: Pick<ClaimParts, 'finding' | 'facts'> & Partial<Omit<ClaimParts, 'finding'>>,
 ) => {
   const explains = casesFailedBy(view, errors);
-  return explains.some(failed) ? [againstBalancer('balancer-responses', view, { comparedWith: 'same-checks', explains, ...parts })] : [];
+  return explains.some(isFailedCase)
+    ? [claimAgainstBalancer('balancer-responses', view, { comparedWith: 'same-checks', explains, ...parts })]
+    : [];
 };
 
-const patternOfErrors = (all: readonly Responded[], errors: readonly Responded[]): DetectedPattern | undefined =>
+const patternOfErrors = (all: readonly ExchangeWithResponse[], errors: readonly ExchangeWithResponse[]): DetectedPattern | undefined =>
   failurePatternOf(all.map((one) => sampleOf(one, errors.includes(one))));
 
 /** Returns the 429 responses, and the other rejections whose timing fits a rate limit. */
-function rateLimited({ all, errors }: BalancerTraffic): readonly Responded[] {
+function rateLimited({ all, errors }: BalancerTraffic): readonly ExchangeWithResponse[] {
   const explicit = errors.filter(({ http }) => http.status === TOO_MANY_REQUESTS);
   const other = POSSIBLE_RATE_LIMIT_STATUSES.flatMap((status) => {
     const rejected = errors.filter((one) => one.http.status === status);
@@ -131,7 +133,7 @@ function rateLimited({ all, errors }: BalancerTraffic): readonly Responded[] {
 /** Returns enough requests to trigger a rate limit again: twice as many as it accepted in this run, and 10 more. */
 const requestsToTriggerLimit = (acceptedCount: number): number => Math.min(MAX_SUGGESTED_REQUESTS, 2 * acceptedCount + 10);
 
-function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readonly Responded[]): readonly Claim[] {
+function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readonly ExchangeWithResponse[]): readonly Claim[] {
   const [firstError] = errors;
   if (firstError === undefined) return [];
   const acceptedCount = traffic.all.findIndex((exchange) => errors.includes(exchange));
@@ -139,21 +141,21 @@ function rateLimitClaims(view: RunView, traffic: BalancerTraffic, errors: readon
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-rate-limits', values: { status: statuses } },
     facts: [errorShareFact(traffic, errors), 'no node rejected a request this way when it was probed directly'],
-    next: probeBalancer(view, requestsToTriggerLimit(acceptedCount)),
+    next: balancerLoopCommand(view, requestsToTriggerLimit(acceptedCount)),
   });
 }
 
 /** A chat that failed at the balancer, and the longest time that a node needed to complete the same chat. */
 interface AbortedChat {
-  readonly exchange: Responded;
+  readonly exchange: ExchangeWithResponse;
   readonly directMs: number;
 }
 
-function abortedChats(view: RunView, errors: readonly Responded[]): readonly AbortedChat[] {
+function abortedChats(view: RunView, errors: readonly ExchangeWithResponse[]): readonly AbortedChat[] {
   return casesFailedBy(view, errors).flatMap((testCase) => {
     const exchange = testCase.cell.route === undefined ? undefined : decisiveExchange(view, testCase);
     if (exchange === undefined) return [];
-    const completedDirectly = sameChatOnEachNode(view, testCase).filter(passed);
+    const completedDirectly = sameChatOnEachNode(view, testCase).filter(isPassedCase);
     const directTimesMs = completedDirectly.flatMap((chat) => decisiveExchange(view, chat)?.tookMs ?? []);
     return directTimesMs.length === 0 ? [] : [{ exchange, directMs: Math.max(...directTimesMs) }];
   });
@@ -172,7 +174,7 @@ function timedOutChats(view: RunView, { all, errors }: BalancerTraffic): readonl
   const late = abortedChats(view, errors).filter(({ exchange, directMs }) => {
     // An error which says that no node is available is no time-out.
     if (saysNoUpstream(exchange)) return false;
-    return exchange.tookMs >= MIN_LIMIT_MS && directMs >= SIMILAR_DURATION_RATIO * exchange.tookMs;
+    return exchange.tookMs >= MIN_TIMEOUT_LIKE_WAIT_MS && directMs >= SIMILAR_DURATION_RATIO * exchange.tookMs;
   });
   const explicit = late.filter(({ exchange }) => TIMEOUT_STATUSES.includes(exchange.http.status));
   if (explicit.length > 0 || late.length < 2) return explicit;
@@ -186,7 +188,7 @@ function timedOutChats(view: RunView, { all, errors }: BalancerTraffic): readonl
 }
 
 /** Returns the errors with the same status and a similar delay as the timed-out chats. One time limit causes all of them. */
-function errorsOfSameTimeout(errors: readonly Responded[], late: readonly AbortedChat[]): readonly Responded[] {
+function errorsOfSameTimeout(errors: readonly ExchangeWithResponse[], late: readonly AbortedChat[]): readonly ExchangeWithResponse[] {
   const limitMs = Math.min(...late.map(({ exchange }) => exchange.tookMs));
   const statuses = new Set(late.map(({ exchange }) => exchange.http.status));
   return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= SIMILAR_DURATION_RATIO * limitMs);
@@ -196,7 +198,7 @@ function timeoutClaims(
   view: RunView,
   traffic: BalancerTraffic,
   late: readonly AbortedChat[],
-  errors: readonly Responded[],
+  errors: readonly ExchangeWithResponse[],
 ): readonly Claim[] {
   const [first] = late;
   if (first === undefined) return [];
@@ -207,12 +209,12 @@ function timeoutClaims(
       errorShareFact(traffic, errors),
       `these errors came after ${formatRangeMs(gaveUpMs)}; nodes complete the same chats after ${formatRangeMs(late.map(({ directMs }) => directMs))}`,
     ],
-    next: probeChat(view, first.exchange.request),
+    next: uncachedChatCommand(view, first.exchange.request),
   });
 }
 
 /** Returns the node whose requests got all the errors, unless chance explains that. The link to that node is then the suspect. */
-function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly Responded[]): string | undefined {
+function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string | undefined {
   const [node, ...others] = unique(errors.map(({ http }) => http.servedBy?.node));
   const nodeTrafficShare = all.filter(({ http }) => http.servedBy?.node === node).length / all.length;
   const probabilityByChance = nodeTrafficShare ** errors.length;
@@ -222,18 +224,18 @@ function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly Responded[
 /** Returns a command that reproduces the errors. It repeats a request that really failed, because a filter may block only some paths. */
 function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: readonly HttpRequest[], times: number): string {
   const read = reads.find(({ path }) => path === view.ctx.contract.endpoints.root.path) ?? reads[0];
-  if (read === undefined) return probeChat(view, failedRequest);
-  return readOften(view, read, times);
+  if (read === undefined) return uncachedChatCommand(view, failedRequest);
+  return balancerReadLoopCommand(view, read, times);
 }
 
-function variantOfServerErrors(errors: readonly Responded[], pauseMs: number | undefined, node: string | undefined) {
+function variantOfServerErrors(errors: readonly ExchangeWithResponse[], pauseMs: number | undefined, node: string | undefined) {
   if (errors.some(saysNoUpstream)) return classifyNoUpstream(errors);
   if (pauseMs) return 'after-pauses';
   return node === undefined ? undefined : 'one-upstream';
 }
 
 /** Returns the claim for the errors that come from neither a rate limit nor a time-out. */
-function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: readonly Responded[]): readonly Claim[] {
+function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: readonly ExchangeWithResponse[]): readonly Claim[] {
   const [first] = errors;
   if (first === undefined) return [];
   const isPartial = traffic.all.some(({ reading }) => !reading.isFromGateway);
@@ -261,13 +263,13 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
     facts: [
       errorShareFact(traffic, errors),
       // Mentions it if the errors all came after a similar delay.
-      ...evenWaitFacts(errors),
+      ...constantDelayFacts(errors),
       ...scopeFacts(scope),
       ...(node ? [`all of them on requests that it sent to ${node}`] : []),
       NODES_RESPOND_FACT,
     ],
     next: pauseMs
-      ? probeBalancer(view, PAUSED_REQUESTS_PER_NODE * nodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
+      ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
       : reproduceCommand(view, first.request, reads, Math.min(MAX_SUGGESTED_REQUESTS, Math.ceil(WANTED_ERROR_COUNT / errorRate))),
   });
 }
@@ -276,7 +278,7 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
 export const balancerResponses: Rule = {
   id: 'balancer-responses',
   propose(view) {
-    const responses = responsesCase(view);
+    const responses = balancerReadsCase(view);
     // Undeclared upstreams have a separate finding.
     if (responses !== undefined && failedWith(responses, 'unknown-upstream')) return [];
     const traffic = trafficThroughBalancer(view);

@@ -1,21 +1,21 @@
 import {
-  balancerShare,
+  balancerReadsCase,
+  balancerRequestCountsOf,
+  dataObject,
   directCasesOn,
   failedWith,
   isOfCheck,
-  map,
-  nodesOf,
-  passed,
-  responsesCase,
-  servedNode,
+  isPassedCase,
+  probedNodesOf,
+  servingNodeOf,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { comparisonOf } from '../describe/balancer-text.js';
-import { probeBalancer } from '../describe/follow-up.js';
-import { balancerReadsExplainedBy, isBlocked, throughBalancer } from '../facts/consequences.js';
+import { balancerVsDirectFacts } from '../describe/balancer-text.js';
+import { balancerLoopCommand } from '../describe/follow-up.js';
+import { balancerChatsExplainedBy, balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
-import { againstBalancer } from './balancer-claim.js';
+import { claimAgainstBalancer } from './balancer-claim.js';
 
 // This rule finds healthy nodes that the balancer cannot reach. It returns a claim, which is a proposed finding.
 // `view.cells` holds the run's test cases with their results, and `cell.entry` says whether a test case went through the balancer.
@@ -23,7 +23,7 @@ import { againstBalancer } from './balancer-claim.js';
 const GATEWAY_STATUSES = ['502', '503', '504'];
 
 function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
-  const node = servedNode(testCase);
+  const node = servingNodeOf(testCase);
   return node !== undefined && nodes.includes(node);
 }
 
@@ -32,15 +32,15 @@ const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase
 /** True if every HTTP error is a 502, 503 or 504, which a gateway returns when it gets no response. */
 function hasOnlyGatewayErrors(responses: JudgedCase): boolean {
   // Each key is an HTTP status, or the name of a network error.
-  const httpStatuses = Object.keys(map(responses, 'statuses')).filter((key) => /^\d+$/.test(key));
+  const httpStatuses = Object.keys(dataObject(responses, 'statuses')).filter((key) => /^\d+$/.test(key));
   return httpStatuses.every((status) => GATEWAY_STATUSES.includes(status));
 }
 
 /** True if the node responds to direct probes, but every request that the balancer sends to it fails. */
 function isCutOff(view: RunView, node: string): boolean {
-  const { failed: failedRequests, of: sentRequests } = balancerShare(view, node);
+  const { failed: failedRequests, of: sentRequests } = balancerRequestCountsOf(view, node);
   const directCases = directCasesOn(view, node);
-  const isHealthy = directCases.some((testCase) => isOfCheck(testCase, 'node-health') && passed(testCase));
+  const isHealthy = directCases.some((testCase) => isOfCheck(testCase, 'node-health') && isPassedCase(testCase));
   const missedDirectProbe = directCases.some((testCase) => failedWith(testCase, 'no-answer'));
   const failsThroughBalancer = failedRequests > 0 && failedRequests === sentRequests;
   return failsThroughBalancer && isHealthy && !missedDirectProbe;
@@ -52,32 +52,34 @@ function isCutOff(view: RunView, node: string): boolean {
  */
 function claimsForCutOffNodes(view: RunView): readonly Claim[] {
   // This test case sends a series of read requests through the balancer, and counts the responses.
-  const responses = responsesCase(view);
+  const responses = balancerReadsCase(view);
   if (responses === undefined || !failedWith(responses, 'balancer-failed') || !hasOnlyGatewayErrors(responses)) return [];
-  const nodes = nodesOf(view);
+  const nodes = probedNodesOf(view);
   const lost = nodes.filter((node) => isCutOff(view, node));
   const affectsEveryNode = nodes.length > 1 && lost.length === nodes.length;
   if (lost.length === 0 || affectsEveryNode) return [];
   // The suggested command sends enough requests for a round-robin balancer to try every node twice.
   const followUpRequests = 2 * nodes.length + 2;
   return [
-    againstBalancer('balancer-upstreams', view, {
+    claimAgainstBalancer('balancer-upstreams', view, {
       finding: { id: 'balancer-cannot-reach-node' },
       suspects: [balancerSuspect, ...lost.map(nodeSuspect)],
       facts: [
         ...lost.map(
           (node) =>
-            `all ${balancerShare(view, node).of} requests that the balancer sent to ${node} failed; ${node} responds when probed directly`,
+            `all ${balancerRequestCountsOf(view, node).of} requests that the balancer sent to ${node} failed; ${node} responds when probed directly`,
         ),
-        ...comparisonOf(responses),
+        ...balancerVsDirectFacts(responses),
       ],
-      next: probeBalancer(view, followUpRequests),
+      next: balancerLoopCommand(view, followUpRequests),
       explains: [
         ...balancerReadsExplainedBy(view, lost),
-        ...lost.flatMap((node) => throughBalancer(view, node, gotNoNodeResponse)),
+        ...lost.flatMap((node) => balancerChatsExplainedBy(view, node, gotNoNodeResponse)),
         ...view.cells.filter(
           (testCase) =>
-            testCase.cell.entry === 'balancer' && isServedBy(testCase, lost) && (gotNoNodeResponse(testCase) || isBlocked(testCase)),
+            testCase.cell.entry === 'balancer' &&
+            isServedBy(testCase, lost) &&
+            (gotNoNodeResponse(testCase) || isBlockedByOtherFailure(testCase)),
         ),
       ],
     }),

@@ -1,24 +1,30 @@
 import {
-  casesOf,
-  count,
+  casesOfCheck,
+  dataNumber,
+  dataString,
   didNotPass,
-  failed,
   failedWith,
+  isFailedCase,
   isOfCheck,
-  nodesOf,
   plural,
+  probedNodesOf,
   type ResultCode,
-  text,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
-import { showCertificate } from '../describe/follow-up.js';
+import { showCertificateCommand } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { joinNamesShort } from '../describe/suspect-names.js';
-import { balancerReadsExplainedBy, failingOn, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
-import { balancerSuspect, everything, nodeSuspect } from '../facts/suspects.js';
+import {
+  balancerChatsExplainedBy,
+  balancerReadsExplainedBy,
+  cacheReadsDependingOn,
+  casesAffectedByNode,
+  isBlockedByOtherFailure,
+} from '../facts/consequences.js';
+import { balancerSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -38,8 +44,8 @@ interface CertificateProblem {
   readonly finding: (variant: Variant, where: { readonly place: string; readonly places: string }, testCase: JudgedCase) => NamedFinding;
 }
 
-const fingerprint = (testCase: JudgedCase): string => text(testCase, 'fingerprint') ?? testCase.id;
-const expiryDate = (testCase: JudgedCase): string => (text(testCase, 'validTo') ?? '').slice(0, 'YYYY-MM-DD'.length);
+const fingerprint = (testCase: JudgedCase): string => dataString(testCase, 'fingerprint') ?? testCase.id;
+const expiryDate = (testCase: JudgedCase): string => (dataString(testCase, 'validTo') ?? '').slice(0, 'YYYY-MM-DD'.length);
 
 const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   {
@@ -48,7 +54,7 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
     finding: (variant, where, testCase) => ({
       id: 'certificate-expired',
       variant,
-      values: { ...where, date: expiryDate(testCase), subject: text(testCase, 'subject') ?? '' },
+      values: { ...where, date: expiryDate(testCase), subject: dataString(testCase, 'subject') ?? '' },
     }),
   },
   {
@@ -58,9 +64,9 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   },
   {
     code: 'certificate-untrusted',
-    sameCause: (testCase) => JSON.stringify([text(testCase, 'problem'), text(testCase, 'issuer')]),
+    sameCause: (testCase) => JSON.stringify([dataString(testCase, 'problem'), dataString(testCase, 'issuer')]),
     finding(variant, { place }, testCase): NamedFinding {
-      const problem = text(testCase, 'problem') ?? '';
+      const problem = dataString(testCase, 'problem') ?? '';
       // An error code points to the issuer. A sentence from OpenSSL describes a defect of the certificate, which the setting `tls.ca` cannot fix.
       const isSentence = problem.includes(' ');
       if (isSentence) {
@@ -68,7 +74,7 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
         return { id: 'certificate-untrusted', variant: defectVariant, values: { place, problem } };
       }
       const refinement = problem === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' ? 'no-issuer' : undefined;
-      return { id: 'certificate-untrusted', variant, refinement, values: { place, issuer: text(testCase, 'issuer') ?? '' } };
+      return { id: 'certificate-untrusted', variant, refinement, values: { place, issuer: dataString(testCase, 'issuer') ?? '' } };
     },
   },
   {
@@ -77,7 +83,7 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
     finding: (variant, where, testCase) => ({
       id: 'certificate-expires-soon',
       variant: variant === 'every-node' ? undefined : variant,
-      values: { ...where, days: plural(count(testCase, 'daysLeft'), 'day') },
+      values: { ...where, days: plural(dataNumber(testCase, 'daysLeft'), 'day') },
     }),
   },
 ];
@@ -88,7 +94,7 @@ const suspectOf = ({ cell }: JudgedCase): Suspect => {
 };
 
 function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
-  if (cases.every(({ cell }) => cell.node !== undefined)) return cases.length === nodesOf(view).length ? 'every-node' : undefined;
+  if (cases.every(({ cell }) => cell.node !== undefined)) return cases.length === probedNodesOf(view).length ? 'every-node' : undefined;
   return cases.every(({ cell }) => cell.entry === 'balancer') ? 'balancer' : 'several-places';
 }
 
@@ -105,22 +111,22 @@ function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readon
   const environmentCases = cases.filter(({ cell }) => cell.node === undefined && cell.entry === undefined);
   const environments = environmentCases.flatMap(({ cell }) => cell.part ?? []);
   const failsAtBalancer = (testCase: JudgedCase): boolean =>
-    testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase));
+    testCase.cell.entry === 'balancer' && (isFailedCase(testCase) || isBlockedByOtherFailure(testCase));
   return [
     ...nodes.flatMap((node) => [
-      ...failingOn(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
-      ...throughBalancer(view, node, failedToConnect),
+      ...casesAffectedByNode(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
+      ...balancerChatsExplainedBy(view, node, failedToConnect),
     ]),
     // Reads through the balancer, and reads of cache entries that these nodes should have written, fail too.
-    ...(nodes.length === 0 ? [] : [...balancerReadsExplainedBy(view, nodes), ...readsFrom(view, nodes)]),
+    ...(nodes.length === 0 ? [] : [...balancerReadsExplainedBy(view, nodes), ...cacheReadsDependingOn(view, nodes)]),
     ...(includesBalancer ? view.cells.filter((testCase) => !isOfCheck(testCase, 'tls') && failsAtBalancer(testCase)) : []),
-    ...casesOf(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
+    ...casesOfCheck(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
   ];
 }
 
 function describeCertificate(testCase: JudgedCase): string {
-  const certificate = `${text(testCase, 'subject')}, issued by ${text(testCase, 'issuer')}, valid until ${expiryDate(testCase)}`;
-  const problem = text(testCase, 'problem');
+  const certificate = `${dataString(testCase, 'subject')}, issued by ${dataString(testCase, 'issuer')}, valid until ${expiryDate(testCase)}`;
+  const problem = dataString(testCase, 'problem');
   const problemNote = problem === undefined ? '' : ` (${problem})`;
   return `${suspectOf(testCase).level} presents ${certificate}${problemNote}`;
 }
@@ -134,7 +140,7 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
       finding: kind.finding(variantFor(view, cases), { place: joinNamesShort(names), places: names.join(', ') }, first),
       suspects,
       facts: cases.map(describeCertificate),
-      next: showCertificate(view, first.cell),
+      next: showCertificateCommand(view, first.cell),
       explains: [...cases, ...(kind.code === 'certificate-expires-soon' ? [] : effectsOfRejection(view, cases))],
     }),
   ];
@@ -142,12 +148,12 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
 
 /** The same certificate on several nodes makes one claim. If every HTTPS address presents it, the suspect is the whole cluster. */
 function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[] {
-  const certificateCases = casesOf(view, 'tls').filter(({ cell }) => !comparesHandshakes(cell));
+  const certificateCases = casesOfCheck(view, 'tls').filter(({ cell }) => !comparesHandshakes(cell));
   const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code));
   const causes = unique(failures.map(kind.sameCause));
   return causes.flatMap((cause) => {
     const cases = failures.filter((testCase) => kind.sameCause(testCase) === cause);
-    if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [everything]);
+    if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [wholeClusterSuspect]);
     // Nodes, the balancer and other environments get separate claims.
     const factors = unique(cases.map((testCase) => suspectOf(testCase).factor));
     return factors.flatMap((factor) => {

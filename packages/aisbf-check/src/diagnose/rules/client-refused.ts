@@ -1,14 +1,14 @@
 import { partition, sumBy, union } from 'es-toolkit';
 import { clientRateLimitIn, MIN_BURST } from '../../contracts/client-limits.js';
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { didNotPass, directCasesOn, isOfCheck, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import { didNotPass, directCasesOn, isOfCheck, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
 import { quoteResponses } from '../describe/quote-responses.js';
-import { withoutPeers } from '../facts/consequences.js';
+import { casesWithoutPeerNodes } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect } from '../facts/suspects.js';
@@ -24,28 +24,29 @@ const BALANCER = 'balancer';
 const MIN_REJECTIONS = 5;
 
 /** Returns how often the request was rate-limited and sent again after a wait. */
-const timesSlowed = (view: RunView, { request }: Responded): number => view.seen.get(request.key)?.admission?.limited?.times ?? 0;
+const timesSlowed = (view: RunView, { request }: ExchangeWithResponse): number =>
+  view.seen.get(request.key)?.admission?.limited?.times ?? 0;
 
 /** True for a rate-limit response. The identity that tests the rate limit provokes such responses on purpose, so it does not count. */
-const isLimit = ({ http, request }: Responded): boolean =>
+const isLimit = ({ http, request }: ExchangeWithResponse): boolean =>
   clientRateLimitIn(http)?.isCertain === true && request.bearer.kind !== 'rate-limit';
 
-const wasRateLimited = (view: RunView, exchange: Responded): boolean => isLimit(exchange) || timesSlowed(view, exchange) > 0;
+const wasRateLimited = (view: RunView, exchange: ExchangeWithResponse): boolean => isLimit(exchange) || timesSlowed(view, exchange) > 0;
 
 /** Returns the rate-limit rejections at a target, if the limit first allowed a burst that is large enough for an application. */
-function limitedAt(view: RunView, target: string): readonly Responded[] {
+function limitedAt(view: RunView, target: string): readonly ExchangeWithResponse[] {
   const exchanges = exchangesWith(view, target);
   const firstLimitedIndex = exchanges.findIndex((exchange) => wasRateLimited(view, exchange));
   return firstLimitedIndex >= MIN_BURST ? exchanges.filter(isLimit) : [];
 }
 
-const endpointOf = ({ request: { method, path } }: Responded): string => `${method} ${pathRoot(path)}`;
+const endpointOf = ({ request: { method, path } }: ExchangeWithResponse): string => `${method} ${pathRoot(path)}`;
 
 /** Returns the 403 responses of a ban: from some moment on, a gateway rejects even the requests that it let through before. */
-function bannedAt(view: RunView, target: string): readonly Responded[] {
+function bannedAt(view: RunView, target: string): readonly ExchangeWithResponse[] {
   const [refused, served] = partition(exchangesWith(view, target), ({ http, reading }) => http.status === 403 && reading.isFromGateway);
   const lastServedMs = served.at(-1)?.fromMs ?? 0;
-  const isAfterLastServed = ({ toMs }: Responded): boolean => toMs >= lastServedMs;
+  const isAfterLastServed = ({ toMs }: ExchangeWithResponse): boolean => toMs >= lastServedMs;
   const servedEndpoints = new Set(served.map(endpointOf));
   const refusedAtServedEndpoints = refused.filter((exchange) => servedEndpoints.has(endpointOf(exchange)));
   const isBan = served.length >= MIN_BURST && refusedAtServedEndpoints.length > 1 && refusedAtServedEndpoints.every(isAfterLastServed);
@@ -56,8 +57,8 @@ function bannedAt(view: RunView, target: string): readonly Responded[] {
  * Returns the nodes' rate-limit responses that the balancer passed on. No initial burst is required here, because an earlier run may have
  * used up the quota of the balancer's address.
  */
-function passedOnByBalancer(view: RunView): readonly Responded[] {
-  const allServedAtFirst = nodesOf(view).every((node) => limitedAt(view, node).length > 0);
+function passedOnByBalancer(view: RunView): readonly ExchangeWithResponse[] {
+  const allServedAtFirst = probedNodesOf(view).every((node) => limitedAt(view, node).length > 0);
   return allServedAtFirst
     ? exchangesWith(view, BALANCER).filter((exchange) => isLimit(exchange) && clientRateLimitIn(exchange.http)?.by === 'node')
     : [];
@@ -65,7 +66,7 @@ function passedOnByBalancer(view: RunView): readonly Responded[] {
 
 /** Returns one claim for all bans and rate limits. The limits of nodes count only if every node has one. */
 function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[] {
-  const targets = [BALANCER, ...nodesOf(view)];
+  const targets = [BALANCER, ...probedNodesOf(view)];
   const limited = everyNodeLimits
     ? union(
         targets.flatMap((target) => limitedAt(view, target)),
@@ -101,7 +102,7 @@ function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[
         `${unique(refused.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
       // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
-      explains: [...explains, ...withoutPeers(view)],
+      explains: [...explains, ...casesWithoutPeerNodes(view)],
     }),
   ];
 }
@@ -109,7 +110,7 @@ function refusalClaims(view: RunView, everyNodeLimits: boolean): readonly Claim[
 /** Warns if exactly one node made the run slow down, and then served every request. */
 function slowingNode(view: RunView, limitingNodes: readonly string[]): readonly Claim[] {
   const [node] = limitingNodes;
-  if (node === undefined || limitingNodes.length > 1 || nodesOf(view).length < 2) return [];
+  if (node === undefined || limitingNodes.length > 1 || probedNodesOf(view).length < 2) return [];
   const times = sumBy(exchangesWith(view, node), (exchange) => timesSlowed(view, exchange));
   if (times < MIN_REJECTIONS || directCasesOn(view, node).some(isClientRateLimited)) return [];
   const facts = [`${node} rejected ${plural(times, 'request')} as too many, and served them at a slower pace; other nodes rejected none`];
@@ -123,7 +124,7 @@ function slowingNode(view: RunView, limitingNodes: readonly string[]): readonly 
 export const clientRefused: Rule = {
   id: 'client-refused',
   propose(view) {
-    const limiting = nodesOf(view).filter((node) => exchangesWith(view, node).some((exchange) => wasRateLimited(view, exchange)));
-    return [...refusalClaims(view, limiting.length === nodesOf(view).length), ...slowingNode(view, limiting)];
+    const limiting = probedNodesOf(view).filter((node) => exchangesWith(view, node).some((exchange) => wasRateLimited(view, exchange)));
+    return [...refusalClaims(view, limiting.length === probedNodesOf(view).length), ...slowingNode(view, limiting)];
   },
 };

@@ -1,9 +1,18 @@
-import { failed, failedWith, flag, hasCode, nodesOf, servedNode, texts, unique } from '../../judge/result-queries.js';
+import {
+  dataFlag,
+  dataStrings,
+  failedWith,
+  hasCode,
+  isFailedCase,
+  probedNodesOf,
+  servingNodeOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { joinAllNames, joinNamesShort } from '../describe/suspect-names.js';
 import type { ConfigGap } from '../facts/config-gaps.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { itemName } from '../facts/node-listings.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -22,14 +31,14 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
     if (gap.lacking.includes(node)) return true;
     if (!gap.having.includes(node)) return false;
     if (failedWith(testCase, 'differs-no-majority')) return true;
-    const isMajorityLacking = texts(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other));
+    const isMajorityLacking = dataStrings(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other));
     if (!isMajorityLacking) return false;
     // A `consistency` comparison is declared by the user, and may be about something else.
-    const diffMentions = (id: string): boolean => texts(testCase, 'diff').some((line) => line.includes(id));
+    const diffMentions = (id: string): boolean => dataStrings(testCase, 'diff').some((line) => line.includes(id));
     if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
     // An operator who adds members to an empty autoselect (a route that picks a model) often changes its fallback too.
     const isFilledAutoselect = comparedListing === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
-    return flag(testCase, 'hasOnlyMore') || isFilledAutoselect;
+    return dataFlag(testCase, 'hasOnlyMore') || isFilledAutoselect;
   });
 }
 
@@ -40,7 +49,7 @@ function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedF
   const id = 'node-config-differs';
   const [item = ''] = namesOf(items);
   // A node that returned no listing may have the item too. The title must then not say that only the known owners have it.
-  const isEveryNodeKnown = having.length + lacking.length === nodesOf(view).length;
+  const isEveryNodeKnown = having.length + lacking.length === probedNodesOf(view).length;
   if (having.length > lacking.length || !isEveryNodeKnown)
     return { id, variant: 'lacks-item', values: { item, owners: joinNamesShort(having) } };
   return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: joinNamesShort(having) } };
@@ -49,11 +58,11 @@ function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedF
 /** The failed and skipped test cases of the routes that need the items, on the lacking nodes and through the balancer. */
 function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
-    const node = servedNode(testCase);
+    const node = servingNodeOf(testCase);
     const needsItems = routes.includes(testCase.cell.route ?? '');
     const ranOnOtherNode = node !== undefined && !lacking.includes(node);
     if (!needsItems || ranOnOtherNode) return false;
-    return isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'));
+    return isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'));
   });
 }
 

@@ -2,7 +2,7 @@ import { isAuthenticationOff } from '../../checks/core/choices.js';
 import { DECLARATIONS } from '../../checks/core/declare.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
-import { isNarrowed } from '../../record/gaps.js';
+import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../describe/describe-finding.js';
 
 /**
@@ -11,7 +11,7 @@ import { describeFinding } from '../describe/describe-finding.js';
  */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
   // A cluster without authentication has no user to declare; its report lists the database as not tested.
-  if (isNarrowed(record.started) || isAuthenticationOff(cluster)) return [];
+  if (isFilteredOrShard(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
   // The suspect (stored as `culprits`) is the setting `identities` of the cluster file.
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];

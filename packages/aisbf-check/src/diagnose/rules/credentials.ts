@@ -1,31 +1,31 @@
 import {
-  acceptedCases,
-  casesOf,
-  failed,
+  casesOfCheck,
+  dataString,
   failedWith,
   identityOf,
+  isFailedCase,
   isOfCheck,
+  isPassedCase,
   isUser,
-  nodesOf,
-  passed,
   plural,
-  refusedAs,
-  text,
+  probedNodesOf,
+  tokenAcceptanceCases,
   unique,
+  wasRejectedAs,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Refusal } from '../../model/refusal.js';
-import { probeIdentity } from '../describe/follow-up.js';
+import { identityProbeCommand } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { isGlobalCase } from '../facts/case-kinds.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
-import { everything } from '../facts/suspects.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
-import { exchangedTokens } from './exchanged-tokens.js';
+import { claimsForSwappedTokens } from './exchanged-tokens.js';
 
 // This rule returns claims (proposed findings) for identities whose token every node rejects. An identity is a token in the cluster file,
 // declared as either a user's token or a global one. `view.cells` holds the test cases, and `testCase.cell` their node and identity.
@@ -64,21 +64,21 @@ function identityUsedBy(view: RunView, testCase: JudgedCase): string | undefined
 
 /** Returns the real kind of a token, if the nodes rejected it for being of the other kind. */
 function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | undefined {
-  if (cases.some((testCase) => refusedAs(testCase, 'global-token-on-user-path'))) return 'global';
-  if (cases.some((testCase) => refusedAs(testCase, 'user-token-on-global-path'))) return 'user';
+  if (cases.some((testCase) => wasRejectedAs(testCase, 'global-token-on-user-path'))) return 'global';
+  if (cases.some((testCase) => wasRejectedAs(testCase, 'user-token-on-global-path'))) return 'user';
   return undefined;
 }
 
 /** Returns the blocked test cases, unless another accepted identity of the same kind could have replaced this one. */
 function blockedWithoutIdentity(view: RunView, known: AuthFacts, id: string): readonly JudgedCase[] {
-  const refused = acceptedCases(view).filter((testCase) => testCase.cell.identity === id);
+  const refused = tokenAcceptanceCases(view).filter((testCase) => testCase.cell.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
   const trueKind = kindShownByRefusals(refused) ?? declaredKind;
   const others = view.ctx.cluster.identities.filter(
     (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && known.accepted.has(other.id),
   );
   const hasSubstitute = (kind: string | undefined): boolean => others.some((other) => other.kind === kind);
-  return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlocked);
+  return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlockedByOtherFailure);
 }
 
 /** Returns the test cases that failed or had no result because the nodes reject this identity. */
@@ -87,19 +87,19 @@ function explainedCases(view: RunView, known: AuthFacts, id: string, refusals: r
   // A token that is declared as the wrong kind is rejected, or accepted, on other paths than its declaration predicts.
   const refusedHere = casesOfIdentity.filter(
     (testCase) =>
-      refusedAs(testCase, ...refusals) ||
+      wasRejectedAs(testCase, ...refusals) ||
       failedWith(testCase, 'row-differs') ||
       (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
   );
-  const refusedChats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused');
+  const refusedChats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused');
   // For a user, an unknown token in a test case without an identity is not attributed to that user.
   const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
   const refusedWithoutIdentity = view.cells.filter(
-    (testCase) => testCase.cell.identity === undefined && refusedAs(testCase, ...attributableRefusals),
+    (testCase) => testCase.cell.identity === undefined && wasRejectedAs(testCase, ...attributableRefusals),
   );
   return [
     ...refusedHere,
-    ...casesOfIdentity.filter(isBlocked),
+    ...casesOfIdentity.filter(isBlockedByOtherFailure),
     ...refusedChats,
     ...refusedWithoutIdentity,
     ...blockedWithoutIdentity(view, known, id),
@@ -107,7 +107,7 @@ function explainedCases(view: RunView, known: AuthFacts, id: string, refusals: r
 }
 
 /** Marks a claim as uncertain: a fault of the whole cluster would produce the same failures. */
-const MAY_BE_CLUSTER_WIDE = { attribution: 'aliased', rivals: [[everything]] } as const;
+const MAY_BE_CLUSTER_WIDE = { attribution: 'aliased', rivals: [[wholeClusterSuspect]] } as const;
 
 function findingFor(view: RunView, identity: string, { id }: CredentialMistake): NamedFinding {
   if (id === 'token-lacks-scope') return { id };
@@ -125,30 +125,30 @@ function claimFor(
   cases: readonly JudgedCase[],
   { mayBeClusterWide }: { readonly mayBeClusterWide: boolean },
 ): Claim {
-  const [node = ''] = nodesOf(view);
-  const refusals = unique(cases.flatMap((testCase) => text(testCase, 'refusal') ?? []));
+  const [node = ''] = probedNodesOf(view);
+  const refusals = unique(cases.flatMap((testCase) => dataString(testCase, 'refusal') ?? []));
   return makeClaim('credentials', {
     finding: findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
-      `${plural(cases.length, 'node')} of ${nodesOf(view).length} reject ${id} as it is declared (${refusals.join(', ')}); none accepts it`,
+      `${plural(cases.length, 'node')} of ${probedNodesOf(view).length} reject ${id} as it is declared (${refusals.join(', ')}); none accepts it`,
       ...ownerFacts(view, id),
     ],
-    next: probeIdentity(view, node, id),
+    next: identityProbeCommand(view, node, id),
     explains: explainedCases(view, known, id, mistake.refusals),
     ...(mayBeClusterWide ? MAY_BE_CLUSTER_WIDE : {}),
   });
 }
 
 function claimsForIdentity(view: RunView, known: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
-  const cases = acceptedCases(view).filter(({ cell }) => cell.identity === id && known.authenticatingNodes.has(cell.node ?? ''));
-  const refused = cases.filter((testCase) => refusedAs(testCase, ...mistake.refusals));
-  if (refused.length === 0 || cases.some(passed)) return [];
+  const cases = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === id && known.authenticatingNodes.has(cell.node ?? ''));
+  const refused = cases.filter((testCase) => wasRejectedAs(testCase, ...mistake.refusals));
+  if (refused.length === 0 || cases.some(isPassedCase)) return [];
   if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, known, id, mistake, refused, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
   const relevantRefusals = isUser(view, id) ? refused.filter((testCase) => !known.onOtherDatabase.has(testCase.cell.node ?? '')) : refused;
-  const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && failed(testCase));
+  const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && isFailedCase(testCase));
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
   const isPeerAccepted = peers.some((other) => known.accepted.has(other.id));
@@ -159,17 +159,21 @@ function claimsForIdentity(view: RunView, known: AuthFacts, id: string, mistake:
 
 /** True if a node rejected a user's token as unknown outside the users' paths. That rules out a proxy which changes only those paths. */
 const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
-  nodesOf(view)
+  probedNodesOf(view)
     .flatMap((node) => exchangesWith(view, node))
     .filter(({ request: { bearer, path } }) => bearer.kind === 'identity' && isUser(view, bearer.id) && !path.startsWith('/api/u/'))
     .some(({ reading }) => reading.refusal === 'unknown-token');
 
 /** Makes one claim for all users if the nodes read the declared database, but reject the token of every user as unknown. */
 function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
-  const cases = acceptedCases(view).filter(({ cell }) => isUser(view, cell.identity) && known.authenticatingNodes.has(cell.node ?? ''));
+  const cases = tokenAcceptanceCases(view).filter(
+    ({ cell }) => isUser(view, cell.identity) && known.authenticatingNodes.has(cell.node ?? ''),
+  );
   const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
-  const readsDeclaredDatabase = casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase));
-  if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
+  const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
+    (testCase) => testCase.cell.node !== undefined && isPassedCase(testCase),
+  );
+  if (users.length < 2 || !readsDeclaredDatabase || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'every-user' },
@@ -177,7 +181,7 @@ function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
       facts: [`every node rejects the tokens of ${users.join(', ')} as unknown`, 'the nodes accept a new token in the declared database'],
       explains: [
         ...users.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
-        ...view.cells.filter((testCase) => refusedAs(testCase, 'unknown-token') && text(testCase, 'kind') === 'user'),
+        ...view.cells.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),
       ],
       ...(rejectsUsersOnOtherPaths(view) ? {} : MAY_BE_CLUSTER_WIDE),
     }),
@@ -186,19 +190,19 @@ function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
 
 /** Makes one claim if the nodes reject all of several global tokens as unknown, because one list holds them all. */
 function claimsForAllGlobalTokens(view: RunView, known: AuthFacts): readonly Claim[] {
-  const cases = acceptedCases(view).filter(
+  const cases = tokenAcceptanceCases(view).filter(
     (testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''),
   );
   const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const [first, second] = identities;
-  const [node = ''] = nodesOf(view);
-  if (first === undefined || second === undefined || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
+  const [node = ''] = probedNodesOf(view);
+  if (first === undefined || second === undefined || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'global' },
       suspects: identities.map((id) => ({ factor: 'identity', level: id })),
       facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
-      next: probeIdentity(view, node, first),
+      next: identityProbeCommand(view, node, first),
       explains: identities.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
     }),
   ];
@@ -216,6 +220,11 @@ export const credentials: Rule = {
     const claims = view.ctx.cluster.identities.flatMap(({ id }) =>
       MISTAKES.flatMap((mistake) => claimsForIdentity(view, known, id, mistake)),
     );
-    return [...claims, ...claimsForAllUsers(view, known), ...claimsForAllGlobalTokens(view, known), ...exchangedTokens(view, claims)];
+    return [
+      ...claims,
+      ...claimsForAllUsers(view, known),
+      ...claimsForAllGlobalTokens(view, known),
+      ...claimsForSwappedTokens(view, claims),
+    ];
   },
 };

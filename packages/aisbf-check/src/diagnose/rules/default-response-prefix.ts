@@ -1,6 +1,6 @@
-import { casesOf, failedWith, passed, text, texts } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, dataStrings, failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { scanKeys } from '../describe/follow-up.js';
+import { scanKeysCommand } from '../describe/follow-up.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
@@ -10,16 +10,16 @@ import type { Rule } from '../rule.js';
 
 /** True if chats have shown that no node stores its responses under the declared prefix. */
 function areResponsesElsewhere(view: RunView): boolean {
-  const writes = casesOf(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
-  return !writes.some(passed) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
+  const writes = casesOfCheck(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
+  return !writes.some(isPassedCase) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
 }
 
 /** True if a chat sent to the neighbour has settled whether the neighbour writes under our prefix. Such writes have their own finding. */
 const isProbed = (view: RunView, neighbour: string): boolean =>
-  casesOf(view, 'prefix-isolation').some(
+  casesOfCheck(view, 'prefix-isolation').some(
     (testCase) =>
       testCase.cell.part === neighbour &&
-      (passed(testCase) || failedWith(testCase, 'writes-into-ours') || text(testCase, 'because') === 'nowhere'),
+      (isPassedCase(testCase) || failedWith(testCase, 'writes-into-ours') || dataString(testCase, 'because') === 'nowhere'),
   );
 
 /** Warns if this cluster has the default response prefix, and another environment in the same Redis may have it too. */
@@ -27,11 +27,11 @@ export const defaultResponsePrefix: Rule = {
   id: 'default-response-prefix',
   propose(view) {
     // This test case scans Redis for the keys of other environments.
-    const sweep = casesOf(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
+    const sweep = casesOfCheck(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
     if (sweep === undefined || areResponsesElsewhere(view)) return [];
-    const neighbours = texts(sweep, 'possibleSharers').filter((name) => !isProbed(view, name));
-    const prefixOfOurNode = text(sweep, 'prefix');
-    const undeclared = texts(sweep, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
+    const neighbours = dataStrings(sweep, 'possibleSharers').filter((name) => !isProbed(view, name));
+    const prefixOfOurNode = dataString(sweep, 'prefix');
+    const undeclared = dataStrings(sweep, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
     if (neighbours.length + undeclared.length === 0) return [];
     const prefix = view.ctx.contract.defaultResponsePrefix;
     const [neighbour = 'the other environment'] = neighbours;
@@ -46,7 +46,7 @@ export const defaultResponsePrefix: Rule = {
           ? [`keys under ${joinAllNames(undeclared)} show an undeclared environment; no response prefix is seen for it`]
           : []),
       ],
-      next: scanKeys(view, `${prefix}*`),
+      next: scanKeysCommand(view, `${prefix}*`),
       explains: [],
     });
     // `standsAlone` reports the proposed finding (the claim) although no test case failed.

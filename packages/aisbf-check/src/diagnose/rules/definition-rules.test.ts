@@ -4,9 +4,9 @@ import { failing } from '../../../testing/stored/given-results.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { type Given, withResults } from '../../../testing/stored/with-results.js';
 import { failsWith } from '../../judge/result-queries.js';
-import { fromFailures } from '../describe/fact-text.js';
+import { listFromFailures } from '../describe/fact-text.js';
 import { diagnose } from '../diagnose.js';
-import { someFailureHas } from '../findings/match-queries.js';
+import { someFailureHasData } from '../findings/match-queries.js';
 
 const found = (...given: readonly Given[]) => diagnose(withResults(diagnosed(healthy()).view, given), new Date());
 
@@ -51,9 +51,9 @@ it('the compiler rejects codes, fields and values that no check declares', () =>
     // @ts-expect-error there is no such code
     failsWith('keys-vansh'),
     // @ts-expect-error there is no such field
-    fromFailures('tabels'),
+    listFromFailures('tabels'),
     // @ts-expect-error the field has no such value
-    someFailureHas('cause', 'evited'),
+    someFailureHasData('cause', 'evited'),
   ];
   expect(misspelt).toHaveLength(3);
 });

@@ -2,7 +2,7 @@ import { mapValues, pickBy } from 'es-toolkit';
 import { didNotPass, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { reasonsOf } from '../describe/fact-text.js';
-import { everything } from '../facts/suspects.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { type CatalogueEntry, catalogue } from '../findings/catalogue.js';
 import { detectionsOf, type Explanation, type Match } from '../findings/definition.js';
 import { makeClaim } from '../make-claim.js';
@@ -30,7 +30,7 @@ function claimFor(definition: CatalogueEntry, match: Match, variants: readonly s
     facts: unique(facts.filter((line) => line !== undefined)),
     next: explanation.next?.(match),
     explains: [...match.failures, ...effects.filter(didNotPass)],
-    attribution: explanation.attribution ?? (suspects.includes(everything) ? 'everything' : 'attributed'),
+    attribution: explanation.attribution ?? (suspects.includes(wholeClusterSuspect) ? 'everything' : 'attributed'),
     rivals: explanation.rivals?.(match) ?? [],
     comparedWith: explanation.comparedWith ?? 'same-questions',
   });

@@ -1,9 +1,9 @@
 import { groupBy } from 'es-toolkit';
-import { directChats, failed, hasCode, passed, plural } from '../../judge/result-queries.js';
+import { directChats, hasCode, isFailedCase, isPassedCase, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { joinAllNames } from '../describe/suspect-names.js';
-import { isBlocked } from '../facts/consequences.js';
-import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from '../facts/node-listings.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
+import { type ConfigItem, declaredItems, itemName, itemStateIn, nodeListings } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -12,10 +12,10 @@ import type { Claim, Rule } from '../rule.js';
 
 /** @param routes the declared routes that call the rotation or autoselect `item` */
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
-  const emptyOn = nodeListings(view).filter((listings) => stateOn(listings, item) === 'empty');
+  const emptyOn = nodeListings(view).filter((listings) => itemStateIn(listings, item) === 'empty');
   // If some node has members, the nodes differ, and the inventory rule names those that lack them.
-  if (emptyOn.length === 0 || nodeListings(view).some((listings) => stateOn(listings, item) === 'usable')) return [];
-  const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && passed(chat));
+  if (emptyOn.length === 0 || nodeListings(view).some((listings) => itemStateIn(listings, item) === 'usable')) return [];
+  const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && isPassedCase(chat));
   if (hasCompletedChat) return [];
   const rotations = item.kind === 'autoselect' ? (emptyOn[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
   const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${joinAllNames(rotations)})`;
@@ -30,7 +30,8 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
     facts: [`the ${itemName(item)} ${contents} on ${plural(emptyOn.length, 'node')}, so it cannot serve a chat`],
     explains: view.cells.filter(
       (testCase) =>
-        routes.includes(testCase.cell.route ?? '') && (isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'))),
+        routes.includes(testCase.cell.route ?? '') &&
+        (isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'))),
     ),
   });
   // `standsAlone` reports the finding even if no test case failed.

@@ -1,11 +1,11 @@
-import { directChats, failedWith, hasCode, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
+import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
-import { balancerReadsExplainedBy, isBlocked } from '../facts/consequences.js';
-import { prevailingClass } from '../facts/error-classes.js';
+import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
+import { majorityErrorClass } from '../facts/error-classes.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
-import { everything } from '../facts/suspects.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -32,7 +32,7 @@ const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAIL
 function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
   if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
   if (failures.every(isLate)) return 'hangs';
-  const errorClass = prevailingClass(errorResponsesOf(view, failures))?.id;
+  const errorClass = majorityErrorClass(errorResponsesOf(view, failures))?.id;
   return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
 }
 
@@ -49,13 +49,13 @@ const formatCodeCounts = (cases: readonly JudgedCase[]): string =>
 
 function propose(view: RunView): readonly Claim[] {
   const faultyNodes = brokenNodes(view);
-  const nodes = nodesOf(view).filter((node) => !faultyNodes.has(node));
+  const nodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
   const chats = directChats(view).filter(({ cell }) => nodes.includes(cell.node ?? ''));
   const failures = chats.filter(isBroken);
   const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
   const providers = unique(failuresWithOneProvider.flatMap(providersOf));
   const failsOnEveryNode = nodes.length > 0 && nodes.every((node) => failures.some(({ cell }) => cell.node === node));
-  if (!failsOnEveryNode || providers.length < 2 || chats.some(passed)) return [];
+  if (!failsOnEveryNode || providers.length < 2 || chats.some(isPassedCase)) return [];
   // If all chats complete but are late, the finding about slow nodes covers them.
   if (failures.every(isSlow)) return [];
   // If this run cannot reach MySQL or Redis either, that already explains the failures.
@@ -64,7 +64,7 @@ function propose(view: RunView): readonly Claim[] {
   return [
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant },
-      suspects: [everything],
+      suspects: [wholeClusterSuspect],
       facts: [
         `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${formatCodeCounts(failures)})`,
         // These lines quote the error responses.
@@ -72,7 +72,7 @@ function propose(view: RunView): readonly Claim[] {
       ],
       explains: [
         ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),
-        ...view.cells.filter(isBlocked),
+        ...view.cells.filter(isBlockedByOtherFailure),
         ...balancerReadsExplainedBy(view, nodes),
       ],
       comparedWith: 'same-checks',

@@ -1,4 +1,13 @@
-import { casesOf, count, failedWith, groupedBy, passed, providersOf, text, unique } from '../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataNumber,
+  dataString,
+  failedWith,
+  groupedBy,
+  isPassedCase,
+  providersOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { makeClaim } from '../make-claim.js';
@@ -19,8 +28,8 @@ type Limit = (typeof LIMITS)[number];
 const MIN_FAILING_NODES = 2;
 
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
-  const values = failures.map((testCase) => count(testCase, field));
-  const limit = Math.max(...failures.map((testCase) => count(testCase, 'max')));
+  const values = failures.map((testCase) => dataNumber(testCase, field));
+  const limit = Math.max(...failures.map((testCase) => dataNumber(testCase, 'max')));
   const range = unique([Math.min(...values), Math.max(...values)]).join(' to ');
   const providers = unique(failures.flatMap(providersOf));
   return makeClaim('exceeded-limits', {
@@ -41,11 +50,12 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
  */
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
-    [...groupedBy(casesOf(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {
+    [...groupedBy(casesOfCheck(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {
       const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
       const direct = cases.filter(({ cell }) => cell.entry === 'direct');
       // An interrupted test case might still have stayed within the limit.
-      const mayBeWithinLimit = (testCase: JudgedCase): boolean => passed(testCase) || text(testCase, 'because') === 'interrupted';
+      const mayBeWithinLimit = (testCase: JudgedCase): boolean =>
+        isPassedCase(testCase) || dataString(testCase, 'because') === 'interrupted';
       const failingNodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
       const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
       if (!failsOnEnoughNodes || direct.some(mayBeWithinLimit)) return [];

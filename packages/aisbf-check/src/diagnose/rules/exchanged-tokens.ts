@@ -1,6 +1,6 @@
-import { casesNamed, identityOf, nodesOf, refusedAs, unique } from '../../judge/result-queries.js';
+import { casesWithIds, identityOf, probedNodesOf, unique, wasRejectedAs } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { probeIdentity } from '../describe/follow-up.js';
+import { identityProbeCommand } from '../describe/follow-up.js';
 import { ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
@@ -14,8 +14,8 @@ import type { Claim } from '../rule.js';
 function realOwnerOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {
   const owner = ownerOf(view, id);
   if (owner !== undefined) return others.find((other) => identityOf(view, other)?.username === owner);
-  const isGlobal = casesNamed(view, claim.explains).some(
-    (testCase) => testCase.cell.identity === id && refusedAs(testCase, 'global-token-on-user-path'),
+  const isGlobal = casesWithIds(view, claim.explains).some(
+    (testCase) => testCase.cell.identity === id && wasRejectedAs(testCase, 'global-token-on-user-path'),
   );
   const globals = others.filter((other) => identityOf(view, other)?.kind === 'global');
   return isGlobal && globals.length === 1 ? globals[0] : undefined;
@@ -36,7 +36,7 @@ function cycleFrom(start: string, realOwners: ReadonlyMap<string, string>): read
  * Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets.
  * @param claims the claims about single rejected identities; each names its identity as the `level` of its suspect (`culprits`)
  */
-export function exchangedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level: id }) => [id, claim] as const)));
   const ids = [...claimByIdentity.keys()];
   const realOwners = new Map<string, string>();
@@ -47,7 +47,7 @@ export function exchangedTokens(view: RunView, claims: readonly Claim[]): readon
   }
   // Each cycle is found once from each of its members. Only the copy that starts with the smallest id is kept.
   const cycles = ids.map((id) => cycleFrom(id, realOwners)).filter((cycle) => cycle.length > 1 && cycle[0] === cycle.toSorted()[0]);
-  const [firstNode = ''] = nodesOf(view);
+  const [firstNode = ''] = probedNodesOf(view);
   return cycles.map((cycle) => {
     const [firstIdentity = ''] = cycle;
     const explainedCaseIds = unique(cycle.flatMap((id) => claimByIdentity.get(id)?.explains ?? []));
@@ -55,8 +55,8 @@ export function exchangedTokens(view: RunView, claims: readonly Claim[]): readon
       finding: { id: 'tokens-exchanged' },
       suspects: cycle.map((id) => ({ factor: 'identity', level: id })),
       facts: cycle.map((id) => `the token of ${id} is the one of ${realOwners.get(id)}`),
-      next: probeIdentity(view, firstNode, firstIdentity),
-      explains: casesNamed(view, explainedCaseIds),
+      next: identityProbeCommand(view, firstNode, firstIdentity),
+      explains: casesWithIds(view, explainedCaseIds),
     });
   });
 }

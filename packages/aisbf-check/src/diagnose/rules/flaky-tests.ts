@@ -1,11 +1,11 @@
 import { uniqBy } from 'es-toolkit';
-import { cameLate } from '../../judge/observer/timing-failures.js';
-import { casesNamed, casesOf, count, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
+import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
+import { casesOfCheck, casesWithIds, dataNumber, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { involvesSuspects } from '../facts/factors.js';
-import { everything } from '../facts/suspects.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
@@ -36,22 +36,22 @@ function sharedBy(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): rea
 
 /** True if the latency is within its limit once the time is subtracted in which this process (the `observer`) waited for a CPU. */
 function isLateFromLoad({ record }: RunView, testCase: JudgedCase): boolean {
-  const limitMs = count(testCase, 'max');
+  const limitMs = dataNumber(testCase, 'max');
   const cpuWaitShare = record.ended?.observer?.waitingShare ?? 0;
-  const correctedMs = count(testCase, 'ms') * (1 - cpuWaitShare);
+  const correctedMs = dataNumber(testCase, 'ms') * (1 - cpuWaitShare);
   return limitMs > 0 && correctedMs <= limitMs;
 }
 
 /** True if the test case has a latency limit (`max`) and involves a component that another claim already reports as slow. */
 const isLateFromSlowComponent = (testCase: JudgedCase, slownessClaims: readonly Claim[]): boolean =>
-  count(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
+  dataNumber(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
 
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
-  const shared = sharedBy(flaky, casesOf(view, check));
+  const shared = sharedBy(flaky, casesOfCheck(view, check));
   const names = shared.map(({ factor, level }) => (factor === 'entry' ? 'the balancer' : `${factor} ${level}`));
   return makeClaim('flaky-tests', {
     finding: { id: 'tests-flaky', values: { count: flaky.length, check } },
-    suspects: shared.length === 0 ? [everything] : shared,
+    suspects: shared.length === 0 ? [wholeClusterSuspect] : shared,
     attribution: shared.length === 0 ? 'unattributed' : 'ambiguous',
     facts: [
       shared.length === 0 ? 'they share no node, provider, route or identity' : `all of them share ${joinAllNames(names)}`,
@@ -70,7 +70,7 @@ export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]
     return uniqBy(claims, ({ finding }) => JSON.stringify(finding.culprits));
   }
   const explained = new Set(otherClaims.flatMap(({ explains }) => explains));
-  const slownessClaims = otherClaims.filter(({ explains }) => casesNamed(view, explains).some(cameLate));
+  const slownessClaims = otherClaims.filter(({ explains }) => casesWithIds(view, explains).some(failedOnlyByTiming));
   const flaky = view.cells.filter(
     (testCase) =>
       testCase.verdict.flaky === true &&

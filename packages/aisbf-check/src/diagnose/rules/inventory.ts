@@ -1,27 +1,32 @@
 import {
-  casesOf,
+  casesOfCheck,
+  dataString,
+  dataStrings,
   didNotPass,
   directCasesOn,
   directChatsOn,
-  failed,
   failedWith,
   groupedBy,
+  isFailedCase,
   isOfCheck,
+  isPassedCase,
   isUser,
-  nodesOf,
-  passed,
+  probedNodesOf,
   sameChatOnEachNode,
-  text,
-  texts,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
-import { balancerReadsExplainedBy, isBlocked, readsFrom, throughBalancer } from '../facts/consequences.js';
-import { openNodes } from '../facts/node-states.js';
+import {
+  balancerChatsExplainedBy,
+  balancerReadsExplainedBy,
+  cacheReadsDependingOn,
+  isBlockedByOtherFailure,
+} from '../facts/consequences.js';
+import { nodesWithoutAuth } from '../facts/node-states.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -31,21 +36,21 @@ import { configGapClaim, differencesOf } from './config-gap-claim.js';
 // A comparison is a test case that compares one item of one node with the other nodes, or with a declared value. `testCase.cell` names the
 // node, the check and the item (`part`), such as `providers` or `version`.
 
-const comparisons = oncePer((view: RunView): readonly JudgedCase[] => [
-  ...casesOf(view, 'same-inventory'),
-  ...casesOf(view, 'same-version'),
-  ...casesOf(view, 'consistency'),
+const comparisons = memoizePerObject((view: RunView): readonly JudgedCase[] => [
+  ...casesOfCheck(view, 'same-inventory'),
+  ...casesOfCheck(view, 'same-version'),
+  ...casesOfCheck(view, 'consistency'),
 ]);
 
 const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority', 'empty');
 const isUnknownRouteOrProvider = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
 /** A user's routes are rows of the database, so they say nothing about the configuration files of a node. */
-const isOnUserRoute = (testCase: JudgedCase): boolean => text(testCase, 'kind')?.startsWith('user-') === true;
+const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'kind')?.startsWith('user-') === true;
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
 const isUserOnOpenNode = (view: RunView, testCase: JudgedCase): boolean =>
-  isUser(view, testCase.cell.identity) && openNodes(view).has(testCase.cell.node ?? '');
+  isUser(view, testCase.cell.identity) && nodesWithoutAuth(view).has(testCase.cell.node ?? '');
 
 /** Returns the chats over global routes that this node does not know and another node serves. They show which side of a difference is wrong. */
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
@@ -54,7 +59,7 @@ const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCas
       isUnknownRouteOrProvider(testCase) &&
       !isOnUserRoute(testCase) &&
       !isUserOnOpenNode(view, testCase) &&
-      sameChatOnEachNode(view, testCase).some(passed),
+      sameChatOnEachNode(view, testCase).some(isPassedCase),
   );
 
 const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
@@ -67,8 +72,8 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
   // The cache test chats over a provider, so it is affected if the providers differ.
   const cache = providersDiffer
-    ? casesOf(view, 'shared-cache').filter(
-        (testCase) => (testCase.cell.node === node && failed(testCase)) || text(testCase, 'because') === 'endpoint-differs',
+    ? casesOfCheck(view, 'shared-cache').filter(
+        (testCase) => (testCase.cell.node === node && isFailedCase(testCase)) || dataString(testCase, 'because') === 'endpoint-differs',
       )
     : [];
   return [
@@ -76,12 +81,12 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
       (testCase) =>
         isUnknownRouteOrProvider(testCase) ||
         failedWith(testCase, 'empty') ||
-        ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlocked(testCase)),
+        ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlockedByOtherFailure(testCase)),
     ),
     // These are the reads of cache entries that this node should have written.
-    ...readsFrom(view, [node]),
+    ...cacheReadsDependingOn(view, [node]),
     ...cache,
-    ...throughBalancer(view, node, isUnknownRouteOrProvider),
+    ...balancerChatsExplainedBy(view, node, isUnknownRouteOrProvider),
   ];
 }
 
@@ -98,7 +103,7 @@ function groupKeyOf({ node, differences }: Drift): string {
   const isComparable = shared.length > 0 && shared.length === differences.length;
   if (!isComparable) return JSON.stringify(node);
   // The field `nodes` of a comparison lists the nodes that have the same value as this one.
-  return JSON.stringify(shared.map((testCase) => [testCase.cell.check, testCase.cell.part, texts(testCase, 'nodes')]));
+  return JSON.stringify(shared.map((testCase) => [testCase.cell.check, testCase.cell.part, dataStrings(testCase, 'nodes')]));
 }
 
 function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
@@ -146,7 +151,7 @@ function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly
 
 /** Without a majority, any of the nodes may be the wrong one. So each is also listed as an alternative suspect (`rivals`). */
 function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
-  const nodes = nodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
+  const nodes = probedNodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
   const versionsDiffer = failures.some(isVersion);
   return makeClaim('inventory', {
     finding: { id: versionsDiffer ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
@@ -183,7 +188,7 @@ function notAsDeclaredClaims(view: RunView): readonly Claim[] {
     const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === name;
     const failuresOfItem = failures.filter(comparesSameItem);
     const part = failuresOfItem[0]?.cell.part ?? '';
-    const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && passed(testCase));
+    const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && isPassedCase(testCase));
     if (passesSomewhere || failuresOfItem.length < 2) return [];
     return [
       makeClaim('inventory', {
@@ -207,10 +212,10 @@ export const inventory: Rule = {
     const failures = differing.filter(({ id }) => !explainedByGaps.has(id));
     const withoutMajority = failures.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
     const outvotedButDeclared = outvotedDeclaredVersions(view, failures);
-    const nodesLackingRoutes = nodesOf(view).filter((node) =>
+    const nodesLackingRoutes = probedNodesOf(view).filter((node) =>
       chatsOverMissingRoutes(view, node).some(({ id }) => !explainedByGaps.has(id)),
     );
-    const drifts = nodesOf(view).flatMap((node): readonly Drift[] => {
+    const drifts = probedNodesOf(view).flatMap((node): readonly Drift[] => {
       const differencesOfNode = failures.filter(
         (testCase) =>
           testCase.cell.node === node &&
@@ -219,7 +224,7 @@ export const inventory: Rule = {
           passesOnAnotherNode(view, testCase),
       );
       // A node that fails chats which other nodes serve is wrong, whatever the majority has.
-      const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < nodesOf(view).length;
+      const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < probedNodesOf(view).length;
       if (differencesOfNode.length === 0 && !isShownWrong) return [];
       // If the versions differ, the declared release decides which nodes are wrong.
       const otherVersionFailures = differencesOfNode.some(runsUndeclaredVersion)
@@ -244,8 +249,8 @@ const runsUndeclaredVersion = (testCase: JudgedCase): boolean => isVersion(testC
 /** Returns the failed version comparisons of nodes that run the declared release. They are outvoted, but the majority is wrong. */
 function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
   if (!failures.some(runsUndeclaredVersion)) return [];
-  const nodesOnDeclaredRelease = casesOf(view, 'same-version')
-    .filter(passed)
+  const nodesOnDeclaredRelease = casesOfCheck(view, 'same-version')
+    .filter(isPassedCase)
     .map((testCase) => testCase.cell.node);
   return failures.filter(
     (testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && nodesOnDeclaredRelease.includes(testCase.cell.node),
@@ -254,4 +259,6 @@ function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]
 
 /** True if another node passes the same comparison. */
 const passesOnAnotherNode = (view: RunView, testCase: JudgedCase): boolean =>
-  comparisons(view).some((other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && passed(other));
+  comparisons(view).some(
+    (other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && isPassedCase(other),
+  );

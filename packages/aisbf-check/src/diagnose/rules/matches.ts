@@ -1,9 +1,9 @@
 import { memoize, uniqBy } from 'es-toolkit';
-import { didNotPass, directCasesOn, failedWith, groupedBy, nodesOf, text, unique } from '../../judge/result-queries.js';
+import { dataString, didNotPass, directCasesOn, failedWith, groupedBy, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { oncePer } from '../../model/once.js';
-import { balancerSuspect, everything, mysqlSuspect, nodeSuspect } from '../facts/suspects.js';
+import { memoizePerObject } from '../../model/once.js';
+import { balancerSuspect, mysqlSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import type { ComponentKind, Condition, Match, Text } from '../findings/definition.js';
 
 // A finding's definition can state a condition under which the finding applies. This file evaluates such conditions. A match is a group of
@@ -18,22 +18,22 @@ const COMPONENTS: Readonly<Record<ComponentKind, (testCase: JudgedCase) => Suspe
   node: ({ cell }) => (cell.entry === 'balancer' ? undefined : suspectAt('node', cell.node)),
   identity: ({ cell }) => suspectAt('identity', cell.identity),
   route: ({ cell }) => suspectAt('route', cell.route),
-  environment: (testCase) => suspectAt('environment', text(testCase, 'environment') ?? testCase.cell.part),
+  environment: (testCase) => suspectAt('environment', dataString(testCase, 'environment') ?? testCase.cell.part),
   balancer: ({ cell }) => (cell.entry === 'balancer' ? balancerSuspect : undefined),
   upstream: ({ cell }) => (cell.entry === 'balancer' ? suspectAt('node', cell.node) : undefined),
   mysql: () => mysqlSuspect,
   redis: () => suspectAt('store', 'redis'),
   'node-or-store': ({ cell }) => (cell.node === undefined ? suspectAt('store', cell.part) : nodeSuspect(cell.node)),
-  setting: (testCase) => suspectAt('setting', text(testCase, 'setting')),
-  cluster: () => everything,
+  setting: (testCase) => suspectAt('setting', dataString(testCase, 'setting')),
+  cluster: () => wholeClusterSuspect,
 };
 
-const casesThatDidNotPass = oncePer((view: RunView) => view.cells.filter(didNotPass));
+const casesThatDidNotPass = memoizePerObject((view: RunView) => view.cells.filter(didNotPass));
 
 const groupByComponent = (cases: readonly JudgedCase[], kind: ComponentKind) =>
   groupedBy(cases, (testCase) => COMPONENTS[kind](testCase)?.level);
 
-const casesByComponent = oncePer((view: RunView) => memoize((kind: ComponentKind) => groupByComponent(view.cells, kind)));
+const casesByComponent = memoizePerObject((view: RunView) => memoize((kind: ComponentKind) => groupByComponent(view.cells, kind)));
 
 /** Builds the match for these failures. Nodes without a `comparable` test case are ignored when deciding whether every node fails. */
 function toMatch(view: RunView, { component, comparable }: Condition, failures: readonly JudgedCase[]): Match {
@@ -50,7 +50,7 @@ function toMatch(view: RunView, { component, comparable }: Condition, failures: 
     cases: suspects.flatMap(({ level }) => casesByComponent(view)(component).get(level) ?? []),
     suspects,
     nodes,
-    isOnEveryNode: nodes.length > 1 && nodesOf(view).every((node) => nodes.includes(node) || !isComparable(node)),
+    isOnEveryNode: nodes.length > 1 && probedNodesOf(view).every((node) => nodes.includes(node) || !isComparable(node)),
   };
 }
 
@@ -69,7 +69,7 @@ function matchComponents(view: RunView, condition: Condition, title: Text, selec
   // A title is a plain string, or has separate wordings for several components and for all nodes.
   const wordings = typeof title === 'string' ? undefined : title;
   const canBlameCluster = component === 'node' && (wordings?.all !== undefined || onNodes === 'all');
-  if (combined.isOnEveryNode && canBlameCluster) return [{ ...combined, suspects: [everything] }];
+  if (combined.isOnEveryNode && canBlameCluster) return [{ ...combined, suspects: [wholeClusterSuspect] }];
   const hasPluralWording = wordings?.several !== undefined;
   const shouldCombine = combine ?? hasPluralWording;
   return shouldCombine ? [combined] : perComponent;

@@ -1,7 +1,7 @@
-import { casesOf, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { joinAllNames } from '../describe/suspect-names.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -20,7 +20,7 @@ function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]
   const [firstModel = ''] = models;
   const username = identityOf(view, identity)?.username ?? identity;
   const skipped = view.cells.filter(
-    (testCase) => testCase.cell.identity === identity && routes.includes(testCase.cell.route ?? '') && isBlocked(testCase),
+    (testCase) => testCase.cell.identity === identity && routes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
   );
   return makeClaim('missing-role', {
     finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
@@ -38,7 +38,7 @@ export const missingRole: Rule = {
   id: 'missing-role',
   isExclusive: true,
   propose(view) {
-    const denied = casesOf(view, 'route-matrix').filter((testCase) => failedWith(testCase, 'role-missing'));
+    const denied = casesOfCheck(view, 'route-matrix').filter((testCase) => failedWith(testCase, 'role-missing'));
     return [...groupedBy(denied, ({ cell }) => cell.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
   },
 };

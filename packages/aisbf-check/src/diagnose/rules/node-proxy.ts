@@ -1,15 +1,30 @@
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { areInterceptedByGateway } from '../../contracts/exchange.js';
-import { count, directCasesOn, directChats, failed, failedWith, groupedBy, nodesOf, passed, unique } from '../../judge/result-queries.js';
+import {
+  dataNumber,
+  directCasesOn,
+  directChats,
+  failedWith,
+  groupedBy,
+  isFailedCase,
+  isPassedCase,
+  probedNodesOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { scopeFacts } from '../describe/scope-text.js';
-import { balancerReadsExplainedBy, isBlocked, throughBalancer, withoutPeers } from '../facts/consequences.js';
+import {
+  balancerChatsExplainedBy,
+  balancerReadsExplainedBy,
+  casesWithoutPeerNodes,
+  isBlockedByOtherFailure,
+} from '../facts/consequences.js';
 import { mostFrequentResponse } from '../facts/error-responses.js';
 import { scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
-import { everything, nodeSuspect } from '../facts/suspects.js';
+import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -22,16 +37,16 @@ const LIMIT_STATUSES: readonly number[] = [413, 429];
 /** A node's own HTTP server sends this body at its concurrency limit. A proxy may have removed the header that identifies that server. */
 const OVERLOAD_BODY = 'Service Unavailable';
 
-const isProxyError = ({ reading, http }: Responded): boolean =>
+const isProxyError = ({ reading, http }: ExchangeWithResponse): boolean =>
   reading.isFromGateway && !LIMIT_STATUSES.includes(http.status) && http.body.trim() !== OVERLOAD_BODY;
 
 /** Returns the test cases that failed because of a proxy's error. If the sender of a response is unknown, its status must match such an error. */
-function casesFailedBy(view: RunView, errors: readonly Responded[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
+function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const statuses = new Set(errors.map(({ http }) => http.status));
   return cases.filter((testCase) => {
-    if (!failed(testCase)) return false;
+    if (!isFailedCase(testCase)) return false;
     const exchange = decisiveExchange(view, testCase);
-    return exchange === undefined ? statuses.has(count(testCase, 'status')) : isProxyError(exchange);
+    return exchange === undefined ? statuses.has(dataNumber(testCase, 'status')) : isProxyError(exchange);
   });
 }
 
@@ -40,7 +55,7 @@ const proxyFailuresOn = (view: RunView, node: string): readonly JudgedCase[] =>
 
 /** Returns the paths that proxies block on purpose while chats reach every node. The list is empty if the proxies cause any other error. */
 function closedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
-  const isChat = ({ request }: Responded): boolean => request.path.endsWith('/chat/completions');
+  const isChat = ({ request }: ExchangeWithResponse): boolean => request.path.endsWith('/chat/completions');
   // Requests with padded bodies are left out: a node that rejects one unread closes the connection, and the proxy then returns 502.
   const all = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
   const failingPaths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
@@ -54,7 +69,7 @@ function closedPaths(view: RunView, nodes: readonly string[]): readonly string[]
 const CLIENT_CERTIFICATE_ERROR = /No required SSL certificate|The SSL certificate error/;
 
 /** Chooses more specific advice for the finding, by the most frequent error of each proxy. */
-function refinementFor(errorsByProxy: readonly (readonly Responded[])[]): 'success-page' | 'client-certificate' | undefined {
+function refinementFor(errorsByProxy: readonly (readonly ExchangeWithResponse[])[]): 'success-page' | 'client-certificate' | undefined {
   const responses = errorsByProxy.flatMap((errors) => mostFrequentResponse(errors) ?? []);
   if (responses.some(({ status }) => status === 200)) return 'success-page';
   return responses.some(({ quotation = '' }) => CLIENT_CERTIFICATE_ERROR.test(quotation)) ? 'client-certificate' : undefined;
@@ -72,25 +87,25 @@ function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
         ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
         : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: closed.join(', ') } },
     // If only some paths are blocked, the suspect is the setting `nodes` of the cluster file.
-    suspects: [closed.length === 0 ? everything : { factor: 'setting', level: 'nodes' }],
+    suspects: [closed.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${quoteResponses(errors)}`],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
-      ...view.cells.filter(isBlocked),
+      ...view.cells.filter(isBlockedByOtherFailure),
       // These comparisons had no other node left to compare with.
-      ...withoutPeers(view),
+      ...casesWithoutPeerNodes(view),
       ...balancerReadsExplainedBy(view, nodes),
     ],
     comparedWith: 'same-checks',
   });
 }
 
-const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Responded): string =>
+const requestAndStatusKey = ({ request: { method, path, bearer }, http }: ExchangeWithResponse): string =>
   JSON.stringify([method, path, bearer, http.status]);
 
 /** True if other nodes return the same statuses to the same requests. The proxy then only replaces the error pages. */
 function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
-  const others = nodesOf(view).filter((node) => !nodes.includes(node));
+  const others = probedNodesOf(view).filter((node) => !nodes.includes(node));
   const seenOnOtherNodes = new Set(others.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
   const proxyErrors = nodes.flatMap((node) => exchangesWith(view, node)).filter(isProxyError);
   return proxyErrors.every((error) => seenOnOtherNodes.has(requestAndStatusKey(error)));
@@ -100,9 +115,9 @@ function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
 export const nodeProxy: Rule = {
   id: 'node-proxy',
   propose(view): readonly Claim[] {
-    const all = nodesOf(view);
+    const all = probedNodesOf(view);
     if (all.length > 1 && all.every((node) => proxyFailuresOn(view, node).length > 0)) return [claimForEveryNode(view, all)];
-    const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && proxyFailuresOn(view, node).length > 0);
+    const nodes = all.filter((node) => directCasesOn(view, node).some(isPassedCase) && proxyFailuresOn(view, node).length > 0);
     if (nodes.length === 0) return [];
     const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxyError)));
     return [
@@ -121,8 +136,8 @@ export const nodeProxy: Rule = {
         explains: [
           ...nodes.flatMap((node) => [
             ...proxyFailuresOn(view, node),
-            ...directCasesOn(view, node).filter(isBlocked),
-            ...throughBalancer(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
+            ...directCasesOn(view, node).filter(isBlockedByOtherFailure),
+            ...balancerChatsExplainedBy(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
           ]),
           ...balancerReadsExplainedBy(view, nodes),
         ],

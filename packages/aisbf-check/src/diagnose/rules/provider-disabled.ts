@@ -1,8 +1,8 @@
 import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
-import { brokenNodes, failingNodes } from '../facts/node-states.js';
+import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
+import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -31,10 +31,10 @@ function othersCompletedAround(view: RunView, { provider, working }: ProviderSta
 
 /** True if a control failed on a node that fails over every provider. Even that failure starts a cooldown on all nodes. */
 const hasFailedCall = (view: RunView, provider: string): boolean =>
-  controlsOf(view).some((control) => {
+  providerControlsOf(view).some((control) => {
     // Only the outcome of a failed control is an object.
     const hasFailed = typeof control.outcome === 'object';
-    return control.provider === provider && hasFailed && failingNodes(view).has(control.node);
+    return control.provider === provider && hasFailed && nodesFailingEveryChat(view).has(control.node);
   });
 
 function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
@@ -66,7 +66,7 @@ export const providerDisabled: Rule = {
   propose(view) {
     const faultyNodes = brokenNodes(view);
     if (directChats(view).length === 0) return [];
-    const statuses = providerStatuses(controlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
+    const statuses = providerStatuses(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     const partlyDisabled = statuses.filter(({ working, cooling }) => working.length > 0 && cooling.length > 0);
     return partlyDisabled.flatMap((status) => {
       const mayBeSharedCooldown = status.failing.length > 0 || hasFailedCall(view, status.provider);

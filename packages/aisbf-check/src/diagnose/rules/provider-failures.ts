@@ -1,17 +1,17 @@
-import { failed, nodesOf, plural, type ResultCode, unique } from '../../judge/result-queries.js';
+import { isFailedCase, plural, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { ERROR_ADVICE } from '../describe/error-advice.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import type { ProviderStatus } from '../facts/controls.js';
-import { prevailingClass } from '../facts/error-classes.js';
-import { causeIn, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
+import { majorityErrorClass } from '../facts/error-classes.js';
+import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
-import { isCoveredByRotations, routesNaming, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
+import { isCoveredByRotations, routesCallingDirectly, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
-import { routesOver } from '../policy/declared-routes.js';
+import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 
 // This file builds the claims (proposed findings) for providers that fail through every node. A `ProviderStatus` lists the nodes through
@@ -35,12 +35,12 @@ function findingIdFor(codes: readonly string[]): (typeof FINDINGS_BY_CODES)[numb
 function failureOf(view: RunView, group: readonly ProviderStatus[]) {
   const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
   const status = commonStatusOf(calls);
-  const errorClass = prevailingClass(calls)?.id;
+  const errorClass = majorityErrorClass(calls)?.id;
   // A failed connection is the usual failure of a provider, so the title does not name it.
   const className = errorClass === undefined || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
   const kind = {
     id: findingIdFor(group.flatMap(({ codes }) => codes)),
-    cause: causeIn(calls),
+    cause: commonPermanentCause(calls),
     errorClass,
     error: status === undefined ? className : `HTTP ${status}`,
     // A node counts an empty completion as a success, so no rotation moves on to another member.
@@ -103,23 +103,23 @@ const listFact = (label: string, items: readonly string[]): readonly string[] =>
  *
  * @param broken all providers that complete through no node
  */
-export function failingProviders(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
+export function failingProvidersClaim(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
   const { calls, kind } = failureOf(view, group);
   const rotationsHaveSubstitute =
     kind.id === 'provider-down' && providers.every((provider) => isCoveredByRotations(view, provider, broken));
   const routesSurvive = !kind.isEmpty && providers.every((provider) => routesSurviveWithout(view, provider, broken));
-  const directRoutes = providers.flatMap((provider) => routesNaming(view, provider));
-  const indirectRoutes = routesOver(view, providers).filter((route) => !directRoutes.includes(route));
+  const directRoutes = providers.flatMap((provider) => routesCallingDirectly(view, provider));
+  const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
   // The evidence quotes the error responses of the failed test cases, or else those of the direct calls.
-  const errorsOfCases = errorResponseFacts(view, explains.filter(failed));
+  const errorsOfCases = errorResponseFacts(view, explains.filter(isFailedCase));
   const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${quoteResponses(calls)}`];
   const cooling = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
   // If the failure was seen through only one node, that node's link to the provider is an alternative suspect (`rivals`).
-  const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || nodesOf(view).length === 1);
+  const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
   return makeClaim('provider', {
     finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0),

@@ -1,14 +1,14 @@
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { failed, failedWith, nodesOf, unique } from '../../judge/result-queries.js';
+import { failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { probeChat } from '../describe/follow-up.js';
-import { controlsOf } from '../facts/controls.js';
-import { patternOfSeries, seriesAt } from '../facts/failure-patterns.js';
+import { uncachedChatCommand } from '../describe/follow-up.js';
+import { providerControlsOf } from '../facts/controls.js';
+import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { brokenNodes } from '../facts/node-states.js';
-import { callsTo, causeIn, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
+import { commonPermanentCause, directCallsToProvider, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
@@ -27,12 +27,12 @@ const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
 
 /** Returns the nodes on which a rotation failed over, where this provider is the only member that may have caused it. */
 const failedOverOn = (view: RunView, provider: string): readonly string[] =>
-  nodesOf(view).filter((node) =>
+  probedNodesOf(view).filter((node) =>
     exchangesWith(view, node).some(
       ({ request: { chat }, reading }) =>
         chat?.providers?.includes(provider) === true &&
         reading.meaning.failedOver === true &&
-        chat.providers.every((other) => other === provider || callsTo(view, other).every(isCompleted)),
+        chat.providers.every((other) => other === provider || directCallsToProvider(view, other).every(isCompleted)),
     ),
   );
 
@@ -41,7 +41,7 @@ const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
 
 /** True if all unanswered requests of the call's node may have gone to this provider. Only then does a hanging call count against it. */
 const hangsAlone = (view: RunView, call: Exchange, provider: string): boolean =>
-  (seriesAt(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
+  (requestSeriesOfComponent(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
 
@@ -58,7 +58,7 @@ function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
 }
 
 function claimFor(view: RunView, provider: string): readonly Claim[] {
-  const series = seriesAt(view, 'provider', provider);
+  const series = requestSeriesOfComponent(view, 'provider', provider);
   const calls = (series?.samples ?? [])
     .flatMap(({ exchange }) => exchange ?? [])
     .filter((call) => !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || hangsAlone(view, call, provider)));
@@ -74,15 +74,15 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const isSure = signs.filter(Boolean).length >= 2;
   if (!isSure && !alsoCompletesOnFailingNode) return [];
   // A known cause, such as a rejected key, is not intermittent.
-  if (causeIn(failures) !== undefined) return [];
+  if (commonPermanentCause(failures) !== undefined) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
     (testCase) =>
-      !failed(testCase) ||
+      !isFailedCase(testCase) ||
       testCase.basis?.author === 'provider' ||
       failedWith(testCase, 'all-providers-failed') ||
       failures.some(({ request }) => testCase.verdict.evidence.includes(request.key)),
   );
-  const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(failed).length <= 1;
+  const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1;
   const laterCompletions = completed.filter(
     (call) => call.fromMs > firstFailure.fromMs && !failingNodes.includes(nodesIn([call])[0] ?? ''),
   );
@@ -113,7 +113,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
           ? []
           : [`${laterCompletions.length} later calls through other nodes completed; ${node} got no more, to avoid a cooldown`]),
       ],
-      next: probeChat(view, firstFailure.request),
+      next: uncachedChatCommand(view, firstFailure.request),
       explains,
       ...(isCertain ? {} : { attribution: 'ambiguous', rivals: [alternativeSuspects] }),
       comparedWith: 'same-checks',
@@ -128,8 +128,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose(view) {
-    if (!view.cells.some(failed)) return [];
-    const providers = unique(controlsOf(view).map(({ provider }) => provider));
+    if (!view.cells.some(isFailedCase)) return [];
+    const providers = unique(providerControlsOf(view).map(({ provider }) => provider));
     return providers.flatMap((provider) => claimFor(view, provider));
   },
 };

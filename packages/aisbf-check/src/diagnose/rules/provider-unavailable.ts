@@ -1,12 +1,12 @@
 import { saysDisabled, whyDisabled } from '../../checks/scenarios/disabled-providers.js';
-import { failed, failedWith, passed, plural, sameChatOnEachNode, text } from '../../judge/result-queries.js';
+import { dataString, failedWith, isFailedCase, isPassedCase, plural, sameChatOnEachNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { probeChat } from '../describe/follow-up.js';
+import { uncachedChatCommand } from '../describe/follow-up.js';
 import { quoteResponses } from '../describe/quote-responses.js';
-import { controlsOf, type ProviderStatus, providerStatuses } from '../facts/controls.js';
-import { callsTo } from '../facts/provider-calls.js';
+import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
+import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
-import { routesNaming, routesSurviveWithout } from '../facts/rotations.js';
+import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -15,14 +15,14 @@ import type { Claim, Rule } from '../rule.js';
 
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
-  const refusals = callsTo(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
+  const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
   const { by: disabledBy, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
-  const routes = routesNaming(view, provider);
+  const routes = routesCallingDirectly(view, provider);
   // This provider is disabled on every node, so it cannot be why a chat was skipped on one node and completed on another.
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
-    text(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(passed);
+    dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
   return [
     makeClaim('provider-unavailable', {
@@ -34,8 +34,8 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
         ...facts,
         ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
       ],
-      next: probeChat(view, first.request),
-      explains: affectedCases.filter((testCase) => !failed(testCase) || failedWith(testCase, 'all-providers-failed')),
+      next: uncachedChatCommand(view, first.request),
+      explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
     }),
   ];
 }
@@ -44,7 +44,7 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {
-    const neverWorking = providerStatuses(controlsOf(view)).filter(({ working }) => working.length === 0);
+    const neverWorking = providerStatuses(providerControlsOf(view)).filter(({ working }) => working.length === 0);
     const broken = new Set(neverWorking.map(({ provider }) => provider));
     const neverCalled = neverWorking.filter(({ failing }) => failing.length === 0);
     return neverCalled.flatMap((status) => claimFor(view, status, broken));

@@ -1,14 +1,14 @@
-import { failed, failedWith, plural, unique } from '../../judge/result-queries.js';
+import { failedWith, isFailedCase, plural, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
-import { controlsOf, type ProviderStatus, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
+import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { isOwnError } from '../facts/own-error.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
-import { failingProviders, groupsByCause } from './provider-failures.js';
+import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 
 // This rule returns claims (proposed findings) for failing providers. A control is a test chat over exactly one provider through one node.
 // A `ProviderStatus` sums up a provider's controls: it lists the nodes through which they complete (`working`) and fail (`failing`).
@@ -48,7 +48,7 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     facts: [
       `${status.provider} fails through ${node} (${codeList(status.codes)}) and completes through ${status.working.join(', ')}`,
       // These lines quote the error responses.
-      ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(failed)),
+      ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(isFailedCase)),
     ],
     explains: casesExplainedByProvider(view, status.provider, node),
   });
@@ -60,15 +60,15 @@ export const provider: Rule = {
   propose(view) {
     const faultyNodes = brokenNodes(view);
     // In `reachability`, a chat that only exceeded its cost limit counts as a success.
-    const { overpriced, reachability } = separateOverpriced(controlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
+    const { overpriced, reachability } = separateOverpriced(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     const statuses = providerStatuses(reachability);
     const down = statuses.filter(failsEverywhere);
     const neverWorking = new Set(statuses.filter(({ working }) => working.length === 0).map((status) => status.provider));
     const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !neverWorking.has(control.provider)));
     return [
       ...streamStatuses.filter(failsEverywhere).map((status) => streamClaim(view, status)),
-      ...groupsByCause(view, down, statuses).map((group) => failingProviders(view, group, neverWorking)),
-      ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProviders(view, [status], neverWorking))),
+      ...groupsByCause(view, down, statuses).map((group) => failingProvidersClaim(view, group, neverWorking)),
+      ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProvidersClaim(view, [status], neverWorking))),
       ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
         // An error that the node itself caused says nothing about its link to the provider.
         const nodes = status.failing.filter((node) => !isOwnError(view, node, status.provider));

@@ -1,6 +1,6 @@
 import { partition } from 'es-toolkit';
 import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { count, failedWith, plural, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, failedWith, plural, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -33,7 +33,7 @@ const GATEWAY_TIMEOUT = 504;
 const wasDelayed = (testCase: JudgedCase): boolean =>
   isTimingFailure(testCase) ||
   testCase.verdict.flaky === true ||
-  (failedWith(testCase, 'gateway-error') && count(testCase, 'status') === GATEWAY_TIMEOUT);
+  (failedWith(testCase, 'gateway-error') && dataNumber(testCase, 'status') === GATEWAY_TIMEOUT);
 
 const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && isTimeout(outcome.class);
 

@@ -1,17 +1,28 @@
 import { quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
-import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataString,
+  failedWith,
+  groupedBy,
+  isFailedCase,
+  isPassedCase,
+  plural,
+  probedNodesOf,
+  providersOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { joinNamesShort } from '../describe/suspect-names.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { jsonFrom } from '../facts/node-listings.js';
-import { callsTo } from '../facts/provider-calls.js';
+import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
-import { routesOver } from '../policy/declared-routes.js';
+import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
 // This rule returns claims (proposed findings) for known defects of an AISBF release. The contract describes how that release behaves, and
@@ -25,7 +36,7 @@ const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
 /** Returns the type of each provider on which all nodes that list it agree. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
   const { contract } = view.ctx;
-  const listed = nodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
+  const listed = probedNodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
   const types = new Map<string, string>();
   for (const [provider, entries] of groupedBy(listed, ([id]) => id)) {
     const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
@@ -38,7 +49,7 @@ function providerTypes(view: RunView): ReadonlyMap<string, string> {
 function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { contract } = view.ctx;
   const showsDefect = (provider: string): boolean => {
-    const codes = callsTo(view, provider).map(({ reading }) => reading.meaning.code);
+    const codes = directCallsToProvider(view, provider).map(({ reading }) => reading.meaning.code);
     return codes.includes('internal-error') && !codes.includes('completed');
   };
   const broken = [...types].filter(([provider, type]) => failsEveryChat(contract, type) && showsDefect(provider));
@@ -46,10 +57,11 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
   const providers = broken.map(([provider]) => provider);
   const brokenTypes = unique(broken.map(([, type]) => type)).toSorted();
   const errors = providers
-    .flatMap((provider) => callsTo(view, provider))
+    .flatMap((provider) => directCallsToProvider(view, provider))
     .filter(({ reading }) => reading.meaning.code === 'internal-error');
-  const hasNotPassed = (route: string): boolean => casesOf(view, 'route-matrix').some((chat) => chat.cell.route === route && !passed(chat));
-  const routes = routesOver(view, providers).filter(hasNotPassed);
+  const hasNotPassed = (route: string): boolean =>
+    casesOfCheck(view, 'route-matrix').some((chat) => chat.cell.route === route && !isPassedCase(chat));
+  const routes = routesReachingProviders(view, providers).filter(hasNotPassed);
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', values: { release: contract.release, types: joinNamesShort(brokenTypes) } },
@@ -69,18 +81,21 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
 function brokenUserRoutes(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const isBrokenKind = (testCase: JudgedCase): boolean =>
-    (text(testCase, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
-    (text(testCase, 'kind') === 'user-autoselect' && quirks.has('user-autoselect-fails'));
-  const cases = casesOf(view, 'route-matrix').filter(isBrokenKind);
+    (dataString(testCase, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
+    (dataString(testCase, 'kind') === 'user-autoselect' && quirks.has('user-autoselect-fails'));
+  const cases = casesOfCheck(view, 'route-matrix').filter(isBrokenKind);
   const errors = cases.filter((testCase) => failedWith(testCase, 'internal-error'));
-  if (errors.length === 0 || cases.some(passed)) return [];
+  if (errors.length === 0 || cases.some(isPassedCase)) return [];
   const routes = unique(errors.flatMap(({ cell }) => cell.route ?? []));
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
       suspects: routes.map((route) => ({ factor: 'route', level: route })),
       facts: [`responses: ${quoteResponses(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
-      explains: [...errors, ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlocked(testCase))],
+      explains: [
+        ...errors,
+        ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase)),
+      ],
     }),
   ];
 }
@@ -89,8 +104,8 @@ function brokenUserRoutes(view: RunView): readonly Claim[] {
 function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   if (!quirks.has('ollama-streams-harm')) return [];
-  const failures = casesOf(view, 'route-matrix').filter((testCase) => {
-    const exchange = failed(testCase) ? decisiveExchange(view, testCase) : undefined;
+  const failures = casesOfCheck(view, 'route-matrix').filter((testCase) => {
+    const exchange = isFailedCase(testCase) ? decisiveExchange(view, testCase) : undefined;
     return exchange?.request.chat?.stream === true && exchange.http.body.includes(OLLAMA_STREAM_ERROR);
   });
   const providers = unique(failures.flatMap(providersOf)).filter((provider) => types.get(provider) === 'ollama');
@@ -110,7 +125,7 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
 /** Reports POST endpoints that this release is known to fail with status 500. */
 function brokenEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
-  const failures = view.cells.filter(failed).flatMap((testCase) => {
+  const failures = view.cells.filter(isFailedCase).flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
     if (exchange?.request.method !== 'POST' || exchange.http.status !== 500 || exchange.reading.isFromGateway) return [];
     const quirk = quirkThatBreaks(exchange.request.path);
@@ -118,7 +133,7 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
   });
   // A node that serves the same path shows that the release is not the cause.
   const isServed = (path: string): boolean =>
-    nodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
+    probedNodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
   const confirmed = failures.filter(({ exchange }) => !isServed(exchange.request.path));
   if (confirmed.length === 0) return [];
   const paths = unique(confirmed.map(({ exchange }) => exchange.request.path));
@@ -137,7 +152,7 @@ export const releaseDefects: Rule = {
   id: RULE,
   isExclusive: true,
   propose(view) {
-    if (casesOf(view, 'route-matrix').every(passed)) return brokenEndpoints(view);
+    if (casesOfCheck(view, 'route-matrix').every(isPassedCase)) return brokenEndpoints(view);
     const types = providerTypes(view);
     return [...brokenProviderTypes(view, types), ...brokenUserRoutes(view), ...brokenOllamaStreams(view, types), ...brokenEndpoints(view)];
   },

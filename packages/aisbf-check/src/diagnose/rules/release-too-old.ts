@@ -1,7 +1,13 @@
 import { responseView } from '../../contracts/http-response.js';
 import { versionSchema } from '../../contracts/schemas.js';
-import { isBefore, lacksVersion, NEWEST_RELEASE, OLDEST_RELEASE, WITHOUT_VERSION } from '../../contracts/supported-releases.js';
-import { failedWith, hasCode, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
+import {
+  isOlderVersion,
+  lacksVersionEndpoint,
+  NEWEST_RELEASE,
+  OLDEST_RELEASE,
+  WITHOUT_VERSION,
+} from '../../contracts/supported-releases.js';
+import { dataString, failedWith, hasCode, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
@@ -14,9 +20,9 @@ function oldReleaseOf(view: RunView, node: string): readonly string[] {
   return exchangesWith(view, node).flatMap(({ request, http }) => {
     if (request.path !== view.ctx.contract.endpoints.version.path) return [];
     // The oldest releases report no version at all. `WITHOUT_VERSION` is the label for them.
-    if (lacksVersion(responseView(http))) return [WITHOUT_VERSION];
+    if (lacksVersionEndpoint(responseView(http))) return [WITHOUT_VERSION];
     const version = versionSchema.safeParse(responseView(http).json).data?.version;
-    return version !== undefined && isBefore(version, OLDEST_RELEASE) ? [version] : [];
+    return version !== undefined && isOlderVersion(version, OLDEST_RELEASE) ? [version] : [];
   });
 }
 
@@ -26,7 +32,7 @@ function needsLaterRelease(testCase: JudgedCase): boolean {
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
   return (
     failedWith(testCase, 'schema-incomplete') ||
-    (hasCode(testCase, 'query-failed') && isMissingTableOrColumnError(text(testCase, 'message')))
+    (hasCode(testCase, 'query-failed') && isMissingTableOrColumnError(dataString(testCase, 'message')))
   );
 }
 
@@ -36,7 +42,7 @@ export const releaseTooOld: Rule = {
   propose(view) {
     // The `playbook` contract describes documented behaviour, and no particular release.
     if (view.ctx.contract.id === 'playbook') return [];
-    const respondingNodes = nodesOf(view).filter((node) => !unreachableNodes(view).has(node));
+    const respondingNodes = probedNodesOf(view).filter((node) => !unreachableNodes(view).has(node));
     const releases = respondingNodes.map((node) => oldReleaseOf(view, node));
     const [release] = releases.flat();
     const isEveryNodeOld = releases.every((oldReleases) => oldReleases.length > 0);

@@ -1,8 +1,8 @@
-import { casesOf, directChats, failedWith, plural, text, texts, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { isBlocked } from '../facts/consequences.js';
-import { controlsOf } from '../facts/controls.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
+import { providerControlsOf } from '../facts/controls.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -11,11 +11,11 @@ import type { Claim, Rule } from '../rule.js';
 // (a proposed finding). A control is a direct test chat over one provider. `testCase.cell` holds the node and route of a test case.
 
 const commaList = (all: readonly string[]): string => all.join(', ');
-const failedMembersOf = (testCase: JudgedCase): readonly string[] => texts(testCase, 'failedProviders');
+const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings(testCase, 'failedProviders');
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
 function exhaustedRotations(view: RunView): readonly JudgedCase[] {
-  const probed = new Set(controlsOf(view).map(({ provider }) => provider));
+  const probed = new Set(providerControlsOf(view).map(({ provider }) => provider));
   return directChats(view).filter(
     (testCase) =>
       failedWith(testCase, 'all-providers-failed') &&
@@ -38,12 +38,12 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const [node = ''] = nodes;
   // One failure starts a cooldown on all nodes, so a cooldown is only an effect and no evidence.
   const cooling = directChats(view).filter((testCase) => {
-    const skipped = texts(testCase, 'skippedProviders');
+    const skipped = dataStrings(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
   const stoppedRoutes = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
-  const skippedChats = casesOf(view, 'route-matrix').filter(
-    (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlocked(testCase),
+  const skippedChats = casesOfCheck(view, 'route-matrix').filter(
+    (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
   );
   return makeClaim('rotation-members', {
     finding:
@@ -57,7 +57,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
       ...(skippedChats.length > 0
         ? [`${plural(skippedChats.length, 'further chat')} over ${commaList(stoppedRoutes)} skipped, to protect the providers`]
         : []),
-      ...unique(cases.flatMap((testCase) => text(testCase, 'lastError') ?? [])).map(
+      ...unique(cases.flatMap((testCase) => dataString(testCase, 'lastError') ?? [])).map(
         (message) => `last error that the node reported: ${message}`,
       ),
     ],
@@ -74,7 +74,7 @@ export const rotationMembers: Rule = {
     const cases = exhaustedRotations(view);
     if (cases.length === 0) return [];
     const passedCases = view.cells.filter(({ verdict }) => verdict.status === 'pass');
-    const workingProviders = new Set(passedCases.map((testCase) => text(testCase, 'servedProvider')));
+    const workingProviders = new Set(passedCases.map((testCase) => dataString(testCase, 'servedProvider')));
     const isAnySuspectWorking = suspectsOf(cases).some((provider) => workingProviders.has(provider));
     return isAnySuspectWorking ? [] : [claimFor(view, cases)];
   },

@@ -1,4 +1,4 @@
-import { didNotPass, failed, unique } from '../../judge/result-queries.js';
+import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Shard } from '../../record/events.js';
@@ -19,7 +19,7 @@ function findingFor({ index, of: shardCount }: Shard, failureCount: number): Nam
  */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
   const { cells: testCases } = view;
-  const failures = testCases.filter(failed);
+  const failures = testCases.filter(isFailedCase);
   if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
   const codes = failures.map(({ verdict: result }) => result.code);
   const codeCounts = unique(codes).map((code) => `${codes.filter((other) => other === code).length} x ${code}`);

@@ -1,17 +1,17 @@
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { groupedBy, nodesOf, plural, providersOf, unique } from '../../judge/result-queries.js';
+import { groupedBy, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { destinationName } from '../../model/key.js';
 import { sentExchanges } from '../describe/expectation.js';
-import { repeatChat } from '../describe/failed-request.js';
+import { repeatChatCommand } from '../describe/failed-request.js';
 import { quoteResponses } from '../describe/quote-responses.js';
-import { failingNodes } from '../facts/node-states.js';
+import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
-import { isSkippedForProvider, mustHaveResult, routesOver } from '../policy/declared-routes.js';
+import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { specCases } from '../specs/spec-cases.js';
 
@@ -29,7 +29,7 @@ const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.
 
 function describeNodes(view: RunView, nodes: readonly string[]): string {
   if (nodes.length === 1) return nodes.join();
-  if (nodes.length > 1 && nodes.length === nodesOf(view).length) return 'every node';
+  if (nodes.length > 1 && nodes.length === probedNodesOf(view).length) return 'every node';
   return plural(nodes.length, 'node');
 }
 
@@ -40,7 +40,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
   const workingNodes = nodesIn(calls.filter(isCompleted));
   const networkErrors = failures.flatMap((failure) => failure.lost ?? []);
   const [first] = failures;
-  const routes = routesOver(view, [provider]);
+  const routes = routesReachingProviders(view, [provider]);
   // Specs are the tests that the user wrote.
   const skippedSpecs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
   const specsHaveOtherProviders = skippedSpecs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id)));
@@ -55,7 +55,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],
-    next: first && repeatChat(view, first.request),
+    next: first && repeatChatCommand(view, first.request),
     explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
   });
 }
@@ -72,7 +72,7 @@ export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlyS
   const providers = new Set(skipped.filter(({ id }) => !explainedIds.has(id)).flatMap(providersOf));
   // A node that fails over every provider has its own finding, and says nothing about any of them.
   const direct = sentExchanges(view).filter(
-    ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !failingNodes(view).has(to.id),
+    ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !nodesFailingEveryChat(view).has(to.id),
   );
   const failing = [...groupedBy(direct, ({ request }) => request.factors.provider)].filter(
     ([provider, calls]) => providers.has(provider) && calls.some(mayHaveFailedAtProvider),

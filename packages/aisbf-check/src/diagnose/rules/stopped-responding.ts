@@ -1,8 +1,8 @@
-import { failed, failedWith, hasCode, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import { failedWith, hasCode, isFailedCase, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { isBlocked, withoutPeers } from '../facts/consequences.js';
-import { everything } from '../facts/suspects.js';
+import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../facts/consequences.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
@@ -38,7 +38,7 @@ function silenceOf(view: RunView): Silence | undefined {
   if (after.length < MIN_UNANSWERED_REQUESTS) return undefined;
   const lostRequestsEarlier = sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS);
   if (lostRequestsEarlier) return undefined;
-  const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => nodesOf(view).every((node) => nodes.has(node)));
+  const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => probedNodesOf(view).every((node) => nodes.has(node)));
   return coversEveryNode ? { after, sinceMs, responses: responses.length } : undefined;
 }
 
@@ -57,26 +57,26 @@ export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
     // An AISBF node responds to no request while it waits for MySQL or Redis, so an unreachable store explains the silence.
-    if (nodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
+    if (probedNodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { after, sinceMs, responses } = silence;
     const keys = new Set(after.map(({ question: request }) => request.key));
     const isEffect = (testCase: JudgedCase): boolean =>
       failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
-      isBlocked(testCase) ||
-      (failed(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)));
+      isBlockedByOtherFailure(testCase) ||
+      (isFailedCase(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)));
     const stores = storesAfter(view, sinceMs);
     return [
       makeClaim('stopped-responding', {
         finding: { id: 'nodes-stopped-responding' },
-        suspects: [everything],
+        suspects: [wholeClusterSuspect],
         facts: [
           `${plural(responses, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${after.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
         // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
-        explains: [...view.cells.filter(isEffect), ...withoutPeers(view)],
+        explains: [...view.cells.filter(isEffect), ...casesWithoutPeerNodes(view)],
         comparedWith: 'same-checks',
       }),
     ];

@@ -1,7 +1,7 @@
 import { intersection, partition } from 'es-toolkit';
-import { failed, hasCode, unique } from '../../judge/result-queries.js';
+import { hasCode, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { isBlocked } from '../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -76,8 +76,8 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
   const deadRoutes = [...direct, ...emptied.flatMap(({ routes }) => routes)];
   const explains = view.cells.filter((testCase) => {
     const { route = '' } = testCase.cell;
-    if (isBlocked(testCase)) return affectedRoutes.includes(route);
-    return deadRoutes.includes(route) && failed(testCase) && !hasCode(testCase, 'no-answer');
+    if (isBlockedByOtherFailure(testCase)) return affectedRoutes.includes(route);
+    return deadRoutes.includes(route) && isFailedCase(testCase) && !hasCode(testCase, 'no-answer');
   });
   const claim = makeClaim('unknown-members', {
     finding: {

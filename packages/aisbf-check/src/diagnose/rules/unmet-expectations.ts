@@ -1,7 +1,7 @@
-import { casesOf, failed, groupedBy, isOfCheck, passed, text, unique } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, groupedBy, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { repeatChat } from '../describe/failed-request.js';
-import { isBlocked } from '../facts/consequences.js';
+import { repeatChatCommand } from '../describe/failed-request.js';
+import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -12,19 +12,19 @@ import type { Claim, Rule } from '../rule.js';
 const MAX_EXAMPLES = 2;
 
 /** The result's field `unmet` names the key of `expect` that was not met, such as `content`. */
-const isUnmet = (testCase: JudgedCase): boolean => failed(testCase) && text(testCase, 'unmet') !== undefined;
+const isUnmet = (testCase: JudgedCase): boolean => isFailedCase(testCase) && dataString(testCase, 'unmet') !== undefined;
 
 /** True if the identity's chats miss the expectation on every node that gave a well-formed response. */
 function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
   const direct = casesOfIdentity.filter(({ cell }) => cell.entry === 'direct');
-  return direct.some(isUnmet) && !direct.some(passed);
+  return direct.some(isUnmet) && !direct.some(isPassedCase);
 }
 
 /** Returns an "expected" and a "received" line for each key that was not met. */
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
-  return [...groupedBy(cases, (testCase) => text(testCase, 'unmet'))].flatMap(([key, unmet]) => {
+  return [...groupedBy(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
     const expected = String(unmet[0]?.verdict.data['expected']);
-    const received = unique(unmet.flatMap((testCase) => text(testCase, 'received') ?? []));
+    const received = unique(unmet.flatMap((testCase) => dataString(testCase, 'received') ?? []));
     const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
     const expectation = key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`;
     return [`expected: ${expectation}`, `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`];
@@ -44,21 +44,21 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
       testCase.cell.route === route &&
       !isOfCheck(testCase, 'route-matrix') &&
       identities.includes(testCase.cell.identity ?? '') &&
-      isBlocked(testCase),
+      isBlockedByOtherFailure(testCase),
   );
   const request = decisiveExchange(view, first)?.request;
   const claim = makeClaim('unmet-expectations', {
     finding: {
       id: 'route-expectation-fails',
-      values: { key: unique(unmet.flatMap((testCase) => text(testCase, 'unmet') ?? [])).join(' and ') },
+      values: { key: unique(unmet.flatMap((testCase) => dataString(testCase, 'unmet') ?? [])).join(' and ') },
     },
     suspects: [{ factor: 'route', level: route }],
     facts: [...expectedAndReceived(unmet), ...(identities.length < byIdentity.size ? [`it fails as ${identities.join(', ')}`] : [])],
-    next: request && repeatChat(view, request),
+    next: request && repeatChatCommand(view, request),
     explains: [...unmet, ...skippedLimits],
   });
   // An interrupted test case may still meet the expectation. `restsOn` lists it, so that the finding counts as uncertain until then.
-  const pending = affected.filter((testCase) => text(testCase, 'because') === 'interrupted');
+  const pending = affected.filter((testCase) => dataString(testCase, 'because') === 'interrupted');
   return [{ ...claim, restsOn: [...unmet, ...pending].map(({ id }) => id) }];
 }
 
@@ -67,7 +67,7 @@ export const unmetExpectations: Rule = {
   id: 'unmet-expectations',
   isExclusive: true,
   propose(view) {
-    const cases = casesOf(view, 'route-matrix');
+    const cases = casesOfCheck(view, 'route-matrix');
     if (!cases.some(isUnmet)) return [];
     return [...groupedBy(cases, ({ cell }) => cell.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
   },

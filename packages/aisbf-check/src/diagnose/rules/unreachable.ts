@@ -1,32 +1,32 @@
 import { httpExchanges } from '../../contracts/exchange.js';
 import {
-  balancerShare,
+  balancerReadsCase,
+  balancerRequestCountsOf,
+  dataFlag,
+  dataString,
   directCasesOn,
-  failed,
   failedWith,
-  flag,
   hasCode,
-  nodesOf,
-  passed,
+  isFailedCase,
+  isPassedCase,
   plural,
-  responsesCase,
-  servedNode,
-  text,
+  probedNodesOf,
+  servingNodeOf,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { lookUp, probeHealth } from '../describe/follow-up.js';
-import { balancerTraffic } from '../facts/case-kinds.js';
+import { dnsLookupCommand, healthCommand } from '../describe/follow-up.js';
+import { balancerTrafficCases } from '../facts/case-kinds.js';
 import {
+  balancerChatsExplainedBy,
   balancerReadsExplainedBy,
-  failingOn,
+  cacheReadsDependingOn,
+  casesAffectedByNode,
   failsLikeDirectChatOn,
-  isBlocked,
-  readsFrom,
-  throughBalancer,
+  isBlockedByOtherFailure,
 } from '../facts/consequences.js';
 import { unreachableNodes } from '../facts/node-states.js';
-import { everything, nodeSuspect } from '../facts/suspects.js';
+import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -35,19 +35,19 @@ import type { Claim, Rule } from '../rule.js';
 
 /** Lists the classes of the network errors that direct probes of the node got, such as `dns` or `tls`. */
 const errorClassesOn = (view: RunView, node: string): string =>
-  unique(directCasesOn(view, node).flatMap((testCase) => text(testCase, 'class') ?? [])).join(', ');
+  unique(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? [])).join(', ');
 
 const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
 /** Returns the test cases through the balancer that a dead node explains. They show as gateway errors, whichever upstream the header names. */
 const balancerCases = (view: RunView, node: string): readonly JudgedCase[] => [
-  ...throughBalancer(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
-  ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servedNode(testCase) === node && failed(testCase)),
+  ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
+  ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
 ];
 
 /** True if the node served a request through the balancer. That the balancer sends requests to it proves nothing, because all may fail. */
 function isServedThroughBalancer(view: RunView, node: string): boolean {
-  const { of: sentRequests, failed: failedRequests } = balancerShare(view, node);
+  const { of: sentRequests, failed: failedRequests } = balancerRequestCountsOf(view, node);
   return sentRequests > failedRequests;
 }
 
@@ -74,7 +74,7 @@ const tlsAlertOf = (view: RunView, node: string): string | undefined =>
 
 /** With TLS 1.3 the connection often closes before the alert is read. Then only the request for a certificate shows the reason. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
-  directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !errorClassesOn(view, node).includes('timeout');
+  directCasesOn(view, node).some((testCase) => dataFlag(testCase, 'asksForCertificate')) && !errorClassesOn(view, node).includes('timeout');
 
 function requiresClientCertificate(view: RunView, node: string): boolean {
   const alert = tlsAlertOf(view, node);
@@ -106,12 +106,12 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
 
 /** True if nothing but this machine's own probes shows that the node is gone. */
 function isBalancerUnaffected(view: RunView): boolean {
-  const traffic = [...balancerTraffic(view)];
-  return traffic.some(passed) && !traffic.some(failed);
+  const traffic = [...balancerTrafficCases(view)];
+  return traffic.some(isPassedCase) && !traffic.some(isFailedCase);
 }
 
 function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly string[]): Claim {
-  const isOnlyNode = nodesOf(view).length === 1;
+  const isOnlyNode = probedNodesOf(view).length === 1;
   const isUnknown = isUnknownName(view, node);
   const variant = variantOf(view, node);
   const isUnconfirmed = variant !== 'no-tls' && variant !== 'only-from-here' && isBalancerUnaffected(view);
@@ -126,28 +126,28 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
         ? [`the balancer reaches ${node}: the link from here to it may be the cause`]
         : []),
     ],
-    next: isUnknown ? lookUp(view, node) : probeHealth(view, node),
+    next: isUnknown ? dnsLookupCommand(view, node) : healthCommand(view, node),
     explains: [
-      ...failingOn(view, node),
+      ...casesAffectedByNode(view, node),
       ...balancerCases(view, node),
       ...balancerReadsExplainedBy(view, unreachableNodeIds),
       // These are the reads of cache entries that this node should have written.
-      ...readsFrom(view, [node]),
+      ...cacheReadsDependingOn(view, [node]),
     ],
     // With a single node, a fault of the whole cluster is an alternative explanation (`rivals`).
-    ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
+    ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[wholeClusterSuspect]] } : {}),
   });
 }
 
 function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
   // This test case sends a series of read requests through the balancer.
-  const responses = responsesCase(view);
-  const balancerResponds = responses !== undefined && passed(responses);
+  const responses = balancerReadsCase(view);
+  const balancerResponds = responses !== undefined && isPassedCase(responses);
   const [first = ''] = nodes;
   const variant = nodes.every((node) => speaksNoTls(view, node)) ? 'no-tls' : undefined;
   return makeClaim('unreachable', {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, first) ? 'client-certificate' : undefined },
-    suspects: [everything],
+    suspects: [wholeClusterSuspect],
     facts: [
       `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => errorClassesOn(view, node))).join('; ')})`,
       ...tlsFacts(view, first),
@@ -155,11 +155,11 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
         ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
         : []),
     ],
-    next: probeHealth(view, first),
+    next: healthCommand(view, first),
     explains: view.cells.filter(
       (testCase) =>
         failedWith(testCase, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
-        isBlocked(testCase) ||
+        isBlockedByOtherFailure(testCase) ||
         hasCode(testCase, 'store-unreachable'),
     ),
   });
@@ -169,7 +169,7 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
 export const unreachable: Rule = {
   id: 'unreachable',
   propose(view) {
-    const nodes = nodesOf(view);
+    const nodes = probedNodesOf(view);
     const unreached = unreachableNodes(view);
     const silent = nodes.filter((node) => unreached.has(node));
     if (silent.length > 1 && silent.length === nodes.length) return [claimForAllNodes(view, nodes)];

@@ -1,13 +1,24 @@
 import type { CheckId } from '../../judge/check-ids.js';
-import { cameLate } from '../../judge/observer/timing-failures.js';
-import { casesNamed, count, failed, hasCode, isChat, isOfCheck, passed, providersOf, text, texts } from '../../judge/result-queries.js';
+import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
+import {
+  casesWithIds,
+  dataNumber,
+  dataString,
+  dataStrings,
+  hasCode,
+  isChat,
+  isFailedCase,
+  isOfCheck,
+  isPassedCase,
+  providersOf,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { isProviderCode } from '../facts/controls.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
-import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
+import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
 
 // A spec is a test that the user wrote, and a claim is a finding that a built-in rule proposes. This file attaches failed and skipped specs
 // to the claims that explain them, so that one fault gives one finding. A claim's suspects (`culprits`) each have a kind (`factor`) and a
@@ -27,7 +38,7 @@ const suspectsOfKind = ({ finding }: Claim, kind: string): readonly string[] =>
 
 /** Returns the providers that a chat went to, as far as the response or the route shows them. */
 function calledProviders(testCase: JudgedCase): readonly string[] {
-  const served = text(testCase, 'servedProvider');
+  const served = dataString(testCase, 'servedProvider');
   return served === undefined ? providersOf(testCase) : [served];
 }
 
@@ -45,7 +56,7 @@ function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim
   const routes = suspectsOfKind(claim, 'route');
   const others = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
   return (
-    (nodes.length === 0 || involves(testCase, nodes) || isOnUnknownNode(testCase)) &&
+    (nodes.length === 0 || mayBeCausedByNodes(testCase, nodes) || isOnUnknownNode(testCase)) &&
     (providers.length === 0 || calledProviders(testCase).some((provider) => providers.includes(provider))) &&
     (routes.length === 0 || callsRoute(view, testCase, routes)) &&
     involvesSuspects(testCase, others)
@@ -54,12 +65,12 @@ function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim
 
 /** True if the second test failed with the same code at the same line of the spec file. */
 const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
-  failed(second) && first.verdict.code === second.verdict.code && count(first, 'line') === count(second, 'line');
+  isFailedCase(second) && first.verdict.code === second.verdict.code && dataNumber(first, 'line') === dataNumber(second, 'line');
 
 /** Whether the failures of a cause have the error of this test. A cause that shows only in chats explains only chats over the same providers. */
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
-  if (cameLate(testCase)) return failures.some(cameLate);
+  if (failedOnlyByTiming(testCase)) return failures.some(failedOnlyByTiming);
   if (suspectsOfKind(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
   const providers = providersOf(testCase);
   const isComparable = (failure: JudgedCase): boolean =>
@@ -74,8 +85,8 @@ function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boole
 /** Whether a step that ran on several nodes failed only on the suspects. */
 function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
   const suspects = suspectsOfKind(claim, 'node');
-  const failsOnlyThere = failingNodes(testCase).every((node) => suspects.includes(node));
-  return failsOnlyThere && texts(testCase, 'passedOn').some((node) => !suspects.includes(node));
+  const failsOnlyThere = nodesOfFailedStep(testCase).every((node) => suspects.includes(node));
+  return failsOnlyThere && dataStrings(testCase, 'passedOn').some((node) => !suspects.includes(node));
 }
 
 /** Returns the tests of a spec that a cause explains: they involve its suspects, and the spec does not fail in the same way without them. */
@@ -84,10 +95,10 @@ function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]):
   const withoutSuspects = tests.filter((testCase) => !withSuspects.has(testCase));
   const changesResponses = cause.failures.some((failure) => !isOfCheck(failure, ...CHECKS_WITHOUT_EFFECT));
   const passesWithoutSuspects =
-    changesResponses && (withoutSuspects.some(passed) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
+    changesResponses && (withoutSuspects.some(isPassedCase) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
   const explained = [...withSuspects].filter(
     (testCase) =>
-      failed(testCase) &&
+      isFailedCase(testCase) &&
       !withoutSuspects.some((other) => sameFailure(testCase, other)) &&
       (passesWithoutSuspects || showsSameError(testCase, cause)),
   );
@@ -101,7 +112,7 @@ function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]):
 const hasNoOtherProvider = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
   specOfCase(view, testCase)?.severity === 'error' && providersOf(testCase).every((provider) => failedProviders.includes(provider));
 
-const skippedSpecs = oncePer((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
+const skippedSpecs = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
 
 /** Adds the specs that were skipped because of the claim's providers. A warning becomes an error if such a spec cannot succeed. */
 function withSkippedSpecs(view: RunView, claim: Claim): Claim {
@@ -118,10 +129,10 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
 /** Adds to each claim of the built-in rules the tests of specs that it explains. A warning explains no failure, because it fails no run. */
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
-  const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(failed));
+  const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
   const alreadyExplained = new Set<JudgedCase>();
   return claims.map((claim) => {
-    const cause = { claim, failures: casesNamed(view, claim.explains).filter(failed) };
+    const cause = { claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) };
     const tests = claim.finding.severity === 'warning' ? [] : failing.flatMap((ofSpec) => explainedBy(view, cause, ofSpec));
     const added = tests.filter((testCase) => !alreadyExplained.has(testCase));
     for (const testCase of added) alreadyExplained.add(testCase);

@@ -1,7 +1,7 @@
 import { generalEvidenceIn } from '../../checks/core/judging.js';
-import { casesOf, groupedBy, hasCode, servedNode, text, texts } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, dataStrings, groupedBy, hasCode, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
 
@@ -11,9 +11,10 @@ import { specOf } from '../../specs/spec-of.js';
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
 /** Returns the test cases of all specs. Without declared specs there are none, even if a user's own check has the id `specs`. */
-export const specCases = (view: RunView): readonly JudgedCase[] => (view.ctx.cluster.specs === undefined ? [] : casesOf(view, SPECS_CHECK));
+export const specCases = (view: RunView): readonly JudgedCase[] =>
+  view.ctx.cluster.specs === undefined ? [] : casesOfCheck(view, SPECS_CHECK);
 
-export const casesBySpec = oncePer((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
+export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
 
 /** Returns the run without the test cases and responses of specs. The built-in rules cannot know which responses a spec expects. */
 export function withoutSpecs<V extends RunView>(view: V): V {
@@ -28,17 +29,18 @@ export function withoutSpecs<V extends RunView>(view: V): V {
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
-export function failingNodes(testCase: JudgedCase): readonly string[] {
-  const served = text(testCase, 'servedNode');
-  return texts(testCase, 'failedOn').flatMap((target) => (target === 'balancer' ? (served ?? []) : target));
+export function nodesOfFailedStep(testCase: JudgedCase): readonly string[] {
+  const served = dataString(testCase, 'servedNode');
+  return dataStrings(testCase, 'failedOn').flatMap((target) => (target === 'balancer' ? (served ?? []) : target));
 }
 
 /** Whether a failure may be the fault of these nodes: the test began on one of them, or its step failed only there. */
-export function involves(testCase: JudgedCase, nodes: readonly string[]): boolean {
-  const failing = failingNodes(testCase);
-  const origin = testCase.cell.node ?? servedNode(testCase);
+export function mayBeCausedByNodes(testCase: JudgedCase, nodes: readonly string[]): boolean {
+  const failing = nodesOfFailedStep(testCase);
+  const origin = testCase.cell.node ?? servingNodeOf(testCase);
   return (origin !== undefined && nodes.includes(origin)) || (failing.length > 0 && failing.every((node) => nodes.includes(node)));
 }
 
 /** True if the test went through the balancer, and the balancer did not name the node that served it. */
-export const isOnUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
+export const isOnUnknownNode = (testCase: JudgedCase): boolean =>
+  testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;

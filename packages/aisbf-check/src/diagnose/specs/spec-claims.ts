@@ -1,10 +1,10 @@
 import { uniqBy } from 'es-toolkit';
-import { count, failed, groupedBy, text, unique } from '../../judge/result-queries.js';
+import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { repeatChat } from '../describe/failed-request.js';
-import { diagnoseAgain } from '../describe/follow-up.js';
+import { repeatChatCommand } from '../describe/failed-request.js';
+import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
@@ -30,7 +30,7 @@ const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => uniq
 
 /** Each failed line of a spec file gets one fact, with the first response as its example. */
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
-  const locationOf = (testCase: JudgedCase): string => `${text(testCase, 'file')}:${count(testCase, 'line')}`;
+  const locationOf = (testCase: JudgedCase): string => `${dataString(testCase, 'file')}:${dataNumber(testCase, 'line')}`;
   const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${locationOf(testCase)} ${testCase.verdict.code}`);
   const facts = unique(examples.map((testCase) => `${locationOf(testCase)}: ${testCase.verdict.reason}`));
   return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `and ${facts.length - MAX_FACTS} more`];
@@ -45,8 +45,8 @@ function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   // A request cannot be repeated by itself if it needs an earlier step, a cleanup or the cookies of a session (`jar`).
   const isRepeatable = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
   const ranOnOneMachine = view.vantages === undefined;
-  const command = isRepeatable && ranOnOneMachine ? repeatChat(view, request) : undefined;
-  return command ?? diagnoseAgain(view, { spec: testCase?.cell.part ?? '' });
+  const command = isRepeatable && ranOnOneMachine ? repeatChatCommand(view, request) : undefined;
+  return command ?? rerunDiagnoseCommand(view, { spec: testCase?.cell.part ?? '' });
 }
 
 function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): Claim {
@@ -78,7 +78,7 @@ const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
  */
 export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
-    const failures = tests.filter((testCase) => failed(testCase) && !explained.has(testCase.id));
+    const failures = tests.filter((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));
     return failures.length === 0 ? [] : scopesOf(failures, tests);
   });
   return [...groupedBy(scoped, groupKeyOf).values()].map((group) => {

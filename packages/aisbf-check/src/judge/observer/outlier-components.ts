@@ -2,8 +2,8 @@ import { maxBy, partition } from 'es-toolkit';
 import type { Responses } from '../../checks/core/judging.js';
 import { hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
-import { momentsOf } from '../../patterns/moments.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { countSeparateIncidents } from '../../patterns/moments.js';
+import { detectConstantSlowness } from '../../patterns/slowness.js';
 import type { JudgedCase } from '../run-view.js';
 import { observationsOf } from './timing-failures.js';
 import { unresponsiveTargets } from './unresponsive-targets.js';
@@ -35,7 +35,7 @@ function componentsOf(testCase: JudgedCase, seen: Responses): readonly string[] 
 /** Counts simultaneous failures as one, because a single pause delays every request in flight. */
 function countIndependentFailures(cases: readonly JudgedCase[], seen: Responses): number {
   const firstRequests = cases.flatMap((testCase) => observationsOf(testCase, seen).slice(0, 1));
-  return momentsOf(firstRequests.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs })));
+  return countSeparateIncidents(firstRequests.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs })));
 }
 
 /** Returns the upper tail of the binomial distribution: the probability of at least `hits` successes in `trials`. */
@@ -74,7 +74,10 @@ function isSlow(name: string, seen: Responses): boolean {
     .toSorted((a, b) => a.tookMs - b.tookMs);
   const [own, others] = partition(all, ({ request: { to } }) => name === (to.kind === 'node' ? `${NODE_PREFIX}${to.id}` : to.kind));
   const slowerHalf = (sorted: typeof all): typeof all => sorted.slice(sorted.length / 2);
-  return slownessOf(slowerHalf(own), slowerHalf(others), { fewest: MIN_SLOW_RESPONSES, threshold: 'responseOnBusyMachine' }) !== undefined;
+  return (
+    detectConstantSlowness(slowerHalf(own), slowerHalf(others), { fewest: MIN_SLOW_RESPONSES, threshold: 'responseOnBusyMachine' }) !==
+    undefined
+  );
 }
 
 /** The late and the punctual test cases, with a test for whether one involves a component. */

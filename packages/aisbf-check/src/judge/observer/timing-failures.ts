@@ -1,7 +1,7 @@
 import type { Responses } from '../../checks/core/judging.js';
 import { isLostConnection } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
-import { failedWith, hasCode, map, type ResultCode } from '../result-queries.js';
+import { dataObject, failedWith, hasCode, type ResultCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 
 // This file recognizes failures that depend on timing. A test case has its result in `verdict`, whose `evidence` lists request keys.
@@ -14,7 +14,7 @@ export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Respo
   verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
 /** True if the test case got its responses and failed only because of their timing. */
-export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
+export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
 
 /**
  * True if a slow machine running the tool could have caused the failure: a late response, a dropped connection or a store timeout. An error
@@ -25,8 +25,8 @@ export function isTimingFailure(testCase: JudgedCase): boolean {
   // `data.class` is the kind of network error.
   if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
-  if (cameLate(testCase)) return true;
+  if (failedOnlyByTiming(testCase)) return true;
   if (hasCode(testCase, 'no-answer')) return isLostConnection(String(data['class']));
   // `statuses` counts the failed requests through the balancer, by HTTP status or by kind of network error.
-  return hasCode(testCase, 'balancer-failed') && Object.keys(map(testCase, 'statuses')).every(isLostConnection);
+  return hasCode(testCase, 'balancer-failed') && Object.keys(dataObject(testCase, 'statuses')).every(isLostConnection);
 }

@@ -4,7 +4,7 @@ import type { ObserverHealth } from '../../model/observer-health.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { count, hasCode } from '../result-queries.js';
+import { dataNumber, hasCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
 import { isTimingFailure, observationsOf } from './timing-failures.js';
@@ -51,12 +51,12 @@ function isOwnSlowness(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealt
   // The code `slow` reports a slow MySQL login, and `too-slow` a response that exceeded its latency limit (`max`).
   const isSlowLogin = hasCode(testCase, 'slow');
   // Even on a busy machine, some requests are fast. If no database lookup was fast, the database is the cause.
-  if (isSlowLogin && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
+  if (isSlowLogin && isSlow(dataNumber(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
   // `againMs` is the duration of a second attempt. It is 0 if there was none.
-  const fastestMs = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY);
+  const fastestMs = Math.min(dataNumber(testCase, 'ms'), dataNumber(testCase, 'againMs') || Number.POSITIVE_INFINITY);
   const correctedMs = fastestMs * (1 - waitingShare);
   if (isSlowLogin) return !isSlow(correctedMs, 'mysqlLogin');
-  return hasCode(testCase, 'too-slow') && correctedMs <= count(testCase, 'max');
+  return hasCode(testCase, 'too-slow') && correctedMs <= dataNumber(testCase, 'max');
 }
 
 /** Withdraws a failure. A pure speed measurement becomes not applicable, because other test cases judge the rest of the response. */

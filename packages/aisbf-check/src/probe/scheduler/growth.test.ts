@@ -8,7 +8,7 @@ import type { Check } from '../../checks/core/check.js';
 import { judgeCase } from '../../checks/core/judge-case.js';
 import { allChecks } from '../../checks/registry.js';
 import type { Observation } from '../../model/observation.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { planRun } from '../plan.js';
 import { startTestCases } from './collect-probes.js';
 import { LiveResponses } from './recording/live-responses.js';
@@ -36,7 +36,7 @@ class CountingResponses extends LiveResponses {
 }
 
 /** Runs a check on so many nodes. Probing and judging use the same responses, so the run is cached. */
-const runsOf = oncePer((check: Check) =>
+const runsOf = memoizePerObject((check: Check) =>
   memoize((nodes: number) => {
     const { cluster, edits } = labOf(nodes);
     // How long a run observes depends on the clock, not on the number of nodes.

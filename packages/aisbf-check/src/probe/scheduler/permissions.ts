@@ -5,7 +5,7 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../../mod
 // Enforces `--allow`. Every request declares its effect, such as `read` or `mutates`, and every effect but `read` needs permission.
 
 /** Returns the outcome of a probe that was skipped ("withheld") instead of sent. */
-export const withheld = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
+export const withheldOutcome = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
 /** A convergence probe makes changes, and its watchers poll the nodes until they show each change. */
 function stepsOfConvergence({ setup, changes, teardown, afterwards }: ConvergenceRequest): readonly ProbeRequest[] {
@@ -38,8 +38,8 @@ function stepsOf(request: ProbeRequest): readonly ProbeRequest[] {
 const effectsOf = (request: ProbeRequest): ReadonlySet<Effect> => new Set([request, ...stepsOf(request)].map(({ effect }) => effect));
 
 /** Returns a skipped outcome if the probe has a side effect that `--allow` does not permit, and otherwise undefined. */
-export function forbiddenEffect(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {
+export function skipIfEffectForbidden(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {
   const missing = [...effectsOf(request)].filter((effect) => effect !== 'read' && !allow.includes(effect));
   if (missing.length === 0) return undefined;
-  return withheld('effect-not-allowed', `${missing.join(' and ')} is not allowed; --allow ${missing.join(',')} allows it`);
+  return withheldOutcome('effect-not-allowed', `${missing.join(' and ')} is not allowed; --allow ${missing.join(',')} allows it`);
 }

@@ -1,5 +1,5 @@
 import type { CheckContext } from '../../checks/core/check.js';
-import { contextAgain, judgeAgain } from '../../checks/core/judge-again.js';
+import { contextForRepetition, judgeAgain } from '../../checks/core/judge-again.js';
 import { type CaseId, caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Repeated, RunRecord } from '../../record/events.js';
@@ -41,7 +41,7 @@ export async function repeatCases(
     repeated.push(event);
     session.emit(event);
     // Each attempt has its own context, so that its probes differ from the earlier ones.
-    const repeatContext = contextAgain(ctx, attempt);
+    const repeatContext = contextForRepetition(ctx, attempt);
     for (const { check, cell: testCase } of cases) {
       // Charging at least 1 request for each test case makes sure that the loop ends.
       remainingRequests -= Math.max(1, check.worstCase(testCase, repeatContext).requests);

@@ -4,14 +4,14 @@ import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } fr
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
 import { safeOutcome } from '../transports/safe-outcome.js';
-import { interrupted, sendHttp, sendLockFree, skippedAsUnhealthy } from '../transports/send-http.js';
+import { sendHttp, sendLockFree, skipIfInterrupted, skipIfUnhealthy } from '../transports/send-http.js';
 import { readStore } from '../transports/send-store.js';
 import { sendTls } from '../transports/send-tls.js';
 import { runBrackets } from '../transports/sequences/bracket.js';
 import { bracketGroups } from '../transports/sequences/bracket-groups.js';
 import { runConvergence } from '../transports/sequences/convergence.js';
 import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-write.js';
-import { forbiddenEffect } from './permissions.js';
+import { skipIfEffectForbidden } from './permissions.js';
 
 /**
  * A probe that is one request. The other two kinds are sequences: a bracket reads a store before and after some HTTP requests (its
@@ -55,14 +55,14 @@ async function sendOne(session: Session, request: SingleRequest): Promise<void> 
   if (request.kind === 'http') {
     // A write of a user-written test (a spec) must finish even if the run ends.
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
-    const skipped = skippedAsUnhealthy(session, request);
+    const skipped = skipIfUnhealthy(session, request);
     if (skipped === undefined) await sendHttp(session, request);
     else session.observe(request, skipped, session.now());
     return;
   }
   if (request.kind === 'tls') return sendTls(session, request);
   const fromMs = session.now();
-  const skipped = interrupted(session) ?? forbiddenEffect(request, session.cluster.allow);
+  const skipped = skipIfInterrupted(session) ?? skipIfEffectForbidden(request, session.cluster.allow);
   session.observe(request, skipped ?? (await safeOutcome(() => readStore(session, request))), fromMs);
 }
 

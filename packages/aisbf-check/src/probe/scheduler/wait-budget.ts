@@ -5,7 +5,7 @@ import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
 import type { TargetHealth } from '../targets/target-health.js';
-import { withheld } from './permissions.js';
+import { withheldOutcome } from './permissions.js';
 
 /** A healthy full run takes about 20 s, so a run that loses this much time to stalls is about 45 s old. */
 const MAX_STALLED_MS = 25_000;
@@ -91,7 +91,7 @@ export class WaitBudget {
     // The stalls have exceeded their limit, but a young run skips nothing. Time in which this machine was starved does not add to its age.
     this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
     if (!this.#isUsedUp) return undefined;
-    return withheld(
+    return withheldOutcome(
       'waited-too-long',
       `${stalledName} was slow or timed out, and the run has already lost ${MAX_STALLED_MS / 1000} s to such waits`,
     );

@@ -1,5 +1,5 @@
 import type { ChatMeaning } from '../../contracts/contract.js';
-import { readResponse } from '../../contracts/reading.js';
+import { interpretResponse } from '../../contracts/reading.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
@@ -38,7 +38,7 @@ export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
 export function chatResultOf(request: HttpRequest, outcome: Outcome, late = false): ChatResult | undefined {
   if (outcome.kind === 'withheld') return undefined;
   if (outcome.kind === 'unanswered') return { kind: 'unanswered', class: outcome.class };
-  const { status, meaning } = readResponse(request, outcome);
+  const { status, meaning } = interpretResponse(request, outcome);
   if (status === undefined) return undefined;
   return {
     kind: 'meaning',

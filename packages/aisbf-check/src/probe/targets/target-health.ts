@@ -5,7 +5,7 @@ import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
 import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { withheld } from '../scheduler/permissions.js';
+import { withheldOutcome } from '../scheduler/permissions.js';
 import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import { lookUpOutcome, lookupTargetOf, needsOnlyNode } from './database-lookups.js';
 import { ALL_CHATS, ALL_READS, endpointOf, ResponseTimes } from './response-times.js';
@@ -138,7 +138,10 @@ export class TargetHealth {
     const isAlwaysSent = isWrite || samplesBalancer;
     if (isAlwaysSent || !this.isAlwaysSlow(target)) return undefined;
     const seconds = (this.#stateOf(target).quickestMs / 1000).toFixed(1);
-    return withheld('known-slow', `${to.kind === 'balancer' ? 'the balancer' : target} takes ${seconds} s or more for every response`);
+    return withheldOutcome(
+      'known-slow',
+      `${to.kind === 'balancer' ? 'the balancer' : target} takes ${seconds} s or more for every response`,
+    );
   }
 
   /** Returns the failure to report instead of sending a request whose target, or the database lookup that it needs, was given up. */

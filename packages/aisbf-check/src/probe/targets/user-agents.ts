@@ -1,4 +1,4 @@
-import { readResponse } from '../../contracts/reading.js';
+import { interpretResponse } from '../../contracts/reading.js';
 import { destinationName } from '../../model/key.js';
 import type { Outcome } from '../../model/observation.js';
 import { pathRoot } from '../../model/path-root.js';
@@ -25,7 +25,7 @@ type SendControl = (request: HttpRequest, userAgent: string | undefined) => Prom
 const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
 
 function isRefused(request: HttpRequest, outcome: Outcome): boolean {
-  const response = readResponse(request, outcome);
+  const response = interpretResponse(request, outcome);
   return FIREWALL_STATUSES.includes(response.status ?? 0) && response.isFromGateway;
 }
 

@@ -1,6 +1,6 @@
 import { omit } from 'es-toolkit';
 import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
-import { plainTimeouts } from '../../cluster-file/timeouts.js';
+import { nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { LimitResponse } from '../../contracts/client-limits.js';
 import type { Admission, SideProbe } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -25,7 +25,7 @@ interface LastAttempt extends Attempt {
 async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Attempt> {
   const { context, slowChats } = session;
   const sentMs = session.now();
-  const timeouts = context === undefined ? plainTimeouts(session.cluster.limits) : timeoutsOf(context, request);
+  const timeouts = context === undefined ? nonChatTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
   const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
   // A target that has timed out before gets a shorter wait, which an extension would undo.

@@ -1,5 +1,5 @@
 import type { Outcome } from '../../model/observation.js';
-import { withheld } from '../scheduler/permissions.js';
+import { withheldOutcome } from '../scheduler/permissions.js';
 import { describeThrown } from './error-codes.js';
 import { NeedMissing } from './tokens.js';
 
@@ -17,6 +17,6 @@ export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome
  * is a defect of this tool, which the class `observer` stands for.
  */
 export function outcomeOfThrown(error: unknown): Outcome {
-  if (error instanceof NeedMissing) return withheld('need-missing', error.message);
+  if (error instanceof NeedMissing) return withheldOutcome('need-missing', error.message);
   return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${describeThrown(error)}` };
 }

@@ -3,7 +3,7 @@ import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
-import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
+import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
 import { chatLocks, nodeLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
@@ -45,7 +45,7 @@ export interface SentRequest {
  * @param bearerHeld true if the caller counts the completions of the request's token, and already holds the lock on that token
  */
 export async function sendHttp(session: Session, request: HttpRequest, bearerHeld = false): Promise<Observation> {
-  const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
+  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
   if (forbidden) return session.observe(request, forbidden, session.now());
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
   try {
@@ -65,7 +65,7 @@ export async function sendHttp(session: Session, request: HttpRequest, bearerHel
 
 /** Sends a request once without recording it, for callers that poll and record only the last response. */
 export async function sendUnrecorded(session: Session, request: HttpRequest, bearerHeld = false): Promise<SentRequest> {
-  const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
+  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
   if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
   try {
@@ -116,7 +116,7 @@ async function sendAndRecord(session: Session, request: HttpRequest): Promise<{ 
  * request as soon as the response has arrived.
  */
 export async function sendLockFree(session: Session, request: HttpRequest): Promise<void> {
-  const forbidden = forbiddenEffect(request, session.cluster.allow) ?? skippedAsUnhealthy(session, request);
+  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfUnhealthy(session, request);
   const { outcome, fromMs, sent } = forbidden
     ? { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } }
     : await send(session, request);
@@ -125,28 +125,31 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
 }
 
 /** Returns a skipped outcome if the request's target is known to be slow, or has used up the time that a run waits for it. */
-export const skippedAsUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
+export const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
 
 /** Returns a skipped outcome if the request could make a node disable a provider, or is a chat to an unhealthy target. */
-export function forbiddenByHarm(session: Session, request: HttpRequest): Outcome | undefined {
-  const unhealthy = request.chat === undefined ? undefined : skippedAsUnhealthy(session, request);
+export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
+  const unhealthy = request.chat === undefined ? undefined : skipIfUnhealthy(session, request);
   if (unhealthy !== undefined) return unhealthy;
   const why = session.providerGuard.forbids(request, possibleTargetsOf(request, session.cluster));
-  return why === undefined ? undefined : withheld('would-trip-cooldown', why);
+  return why === undefined ? undefined : withheldOutcome('would-trip-cooldown', why);
 }
 
 const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ? reason.message : String(reason));
 
 /** Returns a skipped outcome if the run was interrupted. */
-export const interrupted = (session: Session): Outcome | undefined =>
-  session.signal.aborted ? withheld('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
+export const skipIfInterrupted = (session: Session): Outcome | undefined =>
+  session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
 async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<TimedAttempt> {
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
-      interrupted(session) ?? session.health.knownFailure(request) ?? forbiddenByHarm(session, request) ?? chargeBudget(session, request);
+      skipIfInterrupted(session) ??
+      session.health.knownFailure(request) ??
+      skipIfHarmful(session, request) ??
+      chargeBudget(session, request);
     if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt }, late: false };
     const traceparent = session.trace.next();
     if (request.chat !== undefined) session.waitBudget.chatStarted();
@@ -167,7 +170,7 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
 
 function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
   const why = session.budget.charge(request);
-  return why === undefined ? undefined : withheld('budget', why);
+  return why === undefined ? undefined : withheldOutcome('budget', why);
 }
 
 /** Returns true if a chat exceeded its latency limit even without the time in which this machine was starved of CPU. */

@@ -1,6 +1,6 @@
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { ReadRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
-import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
+import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
@@ -11,7 +11,7 @@ const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused'
 
 /** Sends one SQL statement. Unlike {@link readStore}, it may use the account that can write, so the caller must clean up. */
 export async function runStatement(session: Session, request: SqlRequest): Promise<Outcome> {
-  const forbidden = forbiddenEffect(request, session.cluster.allow);
+  const forbidden = skipIfEffectForbidden(request, session.cluster.allow);
   if (forbidden) return forbidden;
   const outcome = await session.mysql.send(withSecretsInStatement(request, session.redactor));
   session.health.recordStore(request.kind, outcome);
@@ -38,7 +38,7 @@ export async function readInSequence(session: Session, request: ReadRequest): Pr
 /** Reads MySQL or Redis as a probe of its own. The account that can write is reserved for sequences, which remove what they insert. */
 export async function readStore(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind === 'sql' && request.account === 'write') {
-    return withheld('need-missing', 'mysql.writeUrl is used by brackets only, to put rows and take them away');
+    return withheldOutcome('need-missing', 'mysql.writeUrl is used by brackets only, to put rows and take them away');
   }
   const skipped = session.waitBudget.skipIfUsedUp(request);
   if (skipped !== undefined) return skipped;

@@ -3,7 +3,7 @@ import type { Outcome } from '../../model/observation.js';
 import type { TlsRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
 import { safeOutcome } from './safe-outcome.js';
-import { interrupted } from './send-http.js';
+import { skipIfInterrupted } from './send-http.js';
 
 /** Makes and records one TLS handshake. It sends no request, so it costs no budget and can harm no provider. */
 export async function sendTls(session: Session, request: TlsRequest): Promise<void> {
@@ -19,7 +19,7 @@ export async function sendTls(session: Session, request: TlsRequest): Promise<vo
 }
 
 async function performHandshake(session: Session, request: TlsRequest, target: string): Promise<Outcome> {
-  const outcomeWithoutSending = interrupted(session) ?? session.health.knownFailureOf(target);
+  const outcomeWithoutSending = skipIfInterrupted(session) ?? session.health.knownFailureOf(target);
   if (outcomeWithoutSending !== undefined) return outcomeWithoutSending;
   const outcome = await safeOutcome(() => session.tls.send(request, session.signal));
   // A completed handshake is not recorded as a sign of health, because the target may still never respond to a request.

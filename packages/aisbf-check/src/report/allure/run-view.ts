@@ -4,7 +4,7 @@ import { renderFinding } from '../finding-text.js';
 import { styleOf } from '../style.js';
 import { renderTerminal } from '../terminal.js';
 import { terminalText } from '../terminal-text.js';
-import { evidenceWords } from '../words.js';
+import { formatFailureCounts } from '../words.js';
 import type { AllureAttachment } from './responses.js';
 
 /** The run-level errors and attachments of an Allure report, which belong to no single test. */
@@ -22,7 +22,7 @@ export function allureRun(view: RunView, document: Document): AllureRun {
   const plainStyle = styleOf(/* color */ false);
   return {
     errors: unwaived.map((finding) => ({
-      message: `${finding.severity.toUpperCase()}: ${finding.title} (${evidenceWords(finding)})`,
+      message: `${finding.severity.toUpperCase()}: ${finding.title} (${formatFailureCounts(finding)})`,
       trace: terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record: document.record })),
     })),
     attachments: [

@@ -1,4 +1,4 @@
-import { type Comparison, unacceptedIn } from '../../changes/against/comparison.js';
+import { type Comparison, unacceptedDifferences } from '../../changes/against/comparison.js';
 import { differenceText } from '../../changes/against/differences.js';
 import { gapLines } from '../../changes/against/gaps.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
@@ -17,7 +17,7 @@ const MAX_ROW_LENGTH = 1_000;
 
 function outcomeText(comparison: Comparison): string {
   const { differences, equal, notCompared } = comparison;
-  const unaccepted = unacceptedIn(comparison).length;
+  const unaccepted = unacceptedDifferences(comparison).length;
   if (differences.length > 0)
     return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
   // A topic is an area of the configuration, such as providers or users.

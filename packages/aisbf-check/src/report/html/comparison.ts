@@ -2,14 +2,14 @@ import { html } from 'hono/html';
 import type { RunView } from '../../judge/run-view.js';
 import { acceptInstruction, comparisonRows, comparisonTitle } from '../comparison/comparison-rows.js';
 import type { Document } from '../document.js';
-import { type Markup, NOTHING } from './markup.js';
+import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 /** Renders the comparison of two clusters (`gate --against`) as HTML: its rows, and the YAML lines that would accept the differences. */
 export function comparisonSection(view: RunView, { comparison }: Document): Markup {
-  if (comparison === undefined) return NOTHING;
+  if (comparison === undefined) return EMPTY_MARKUP;
   const rows = comparisonRows(comparison).map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`);
   const { acceptLines } = comparison;
   const acceptSection =
-    acceptLines.length === 0 ? NOTHING : html`<p>${acceptInstruction(view.ctx.cluster)}</p><pre>${acceptLines.join('\n')}</pre>`;
+    acceptLines.length === 0 ? EMPTY_MARKUP : html`<p>${acceptInstruction(view.ctx.cluster)}</p><pre>${acceptLines.join('\n')}</pre>`;
   return html`<h2>${comparisonTitle(comparison)}</h2><dl>${rows}</dl>${acceptSection}`;
 }

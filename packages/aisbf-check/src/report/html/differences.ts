@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
-import { failedWith, text, texts } from '../../judge/result-queries.js';
+import { dataString, dataStrings, failedWith } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { type Markup, NOTHING } from './markup.js';
+import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 function cssClassOf(line: string): string {
   if (line.startsWith('-')) return 'fail';
@@ -19,18 +19,20 @@ function diffLine(line: string): Markup {
 
 function rowOf(testCase: JudgedCase): Markup {
   // `dataString` and `dataStrings` read a string and a list of strings from the data of the test case's result.
-  const item = text(testCase, 'item');
-  const majorityNodes = texts(testCase, 'majorityNodes').join(', ');
+  const item = dataString(testCase, 'item');
+  const majorityNodes = dataStrings(testCase, 'majorityNodes').join(', ');
   const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;
-  const diff = texts(testCase, 'diff').map(diffLine);
+  const diff = dataStrings(testCase, 'diff').map(diffLine);
   const { node } = testCase.cell;
   return html`<tr><th scope="row">${node}</th><td>${item}</td><td>${comparedWith}</td><td><pre>${diff}</pre></td></tr>`;
 }
 
 /** Renders a table of the configuration items in which a node differs from the majority of nodes, or from the cluster file's value. */
-export function differencesOf(view: RunView): Markup {
+export function nodeDifferencesSection(view: RunView): Markup {
   const { cells: testCases } = view;
-  const cases = testCases.filter((testCase) => failedWith(testCase, 'differs', 'not-as-declared') && texts(testCase, 'diff').length > 0);
-  if (cases.length === 0) return NOTHING;
+  const cases = testCases.filter(
+    (testCase) => failedWith(testCase, 'differs', 'not-as-declared') && dataStrings(testCase, 'diff').length > 0,
+  );
+  if (cases.length === 0) return EMPTY_MARKUP;
   return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree"><table><thead><tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col"><span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span></th></tr></thead><tbody>${cases.map(rowOf)}</tbody></table></div>`;
 }

@@ -1,8 +1,8 @@
 import { html } from 'hono/html';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
-import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand, waivedText } from '../finding-text.js';
-import { alternativeWords, FIX_WORDS, SYMPTOM_WORDS } from '../words.js';
+import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand, waivedText } from '../finding-text.js';
+import { FIX_WORDS, formatOtherSuspects, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
 type Field = readonly [label: string, content: string | Markup];
@@ -21,8 +21,8 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],
     fix === null ? undefined : ['fix', FIX_WORDS[fix]],
-    alternativeWords(finding) === '' ? undefined : ['alternative', alternativeWords(finding)],
-    finding.likely && ['likely', paragraphs(likelyLines(finding))],
+    formatOtherSuspects(finding) === '' ? undefined : ['alternative', formatOtherSuspects(finding)],
+    finding.likely && ['likely', paragraphs(likelyCauseLines(finding))],
     ['first check', firstCheck],
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],

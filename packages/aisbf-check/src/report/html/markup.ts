@@ -4,4 +4,4 @@ import { html } from 'hono/html';
 export type Markup = ReturnType<typeof html>;
 
 /** An empty fragment, for a section that has nothing to show. */
-export const NOTHING = html``;
+export const EMPTY_MARKUP = html``;

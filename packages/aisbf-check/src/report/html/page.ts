@@ -11,15 +11,15 @@ import { repeatCommand } from '../repeat.js';
 import type { Reporter } from '../reporter.js';
 import { singleNodeText } from '../single-node.js';
 import { isSpecCase } from '../specs/spec-cases.js';
-import { truncationOf } from '../truncation.js';
+import { truncationWarningOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import { comparisonSection } from './comparison.js';
-import { differencesOf } from './differences.js';
+import { nodeDifferencesSection } from './differences.js';
 import { escapeControls } from './escape-controls.js';
 import { findingSection } from './findings.js';
 import type { Markup } from './markup.js';
-import { NOTHING } from './markup.js';
+import { EMPTY_MARKUP } from './markup.js';
 import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
@@ -44,14 +44,14 @@ function failedTestCases(view: RunView, all: boolean): Markup {
   // Specs, which are the user's own tests, have a section of their own.
   const cases = testCases.filter((testCase) => !isSpecCase(testCase));
   const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
-  if (unsuccessful.length === 0) return NOTHING;
+  if (unsuccessful.length === 0) return EMPTY_MARKUP;
   const groups = groupSimilarCases(unsuccessful, all).map(({ first, cells: members }) => {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
     const moreText = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const summary = html`<summary><span class="${status}">${MARKS[status]} ${status}</span> <code>${first.id}</code>${moreText}: ${reason}</summary>`;
-    const commandBlock = command === undefined ? NOTHING : html`<pre>${command}</pre>`;
-    const memberIds = members.length === 1 ? NOTHING : html`<p class="dim">${members.map(({ id }) => id).join(', ')}</p>`;
+    const commandBlock = command === undefined ? EMPTY_MARKUP : html`<pre>${command}</pre>`;
+    const memberIds = members.length === 1 ? EMPTY_MARKUP : html`<p class="dim">${members.map(({ id }) => id).join(', ')}</p>`;
     return html`<details>${summary}${commandBlock}${memberIds}</details>`;
   });
   return html`<h2>${plural(unsuccessful.length, 'test case')} failed or inconclusive</h2>${groups}`;
@@ -69,7 +69,7 @@ function renderHeader({ view, document }: Assessment): Markup {
   const { started, decided, ended } = view.record;
   const spent = spentBy(view.record);
   // If the run was killed, a notice about its truncated record replaces the headline.
-  const headline = truncationOf(view) ?? headlineOf(document)?.text;
+  const headline = truncationWarningOf(view) ?? headlineOf(document)?.text;
   const text = `${singleNodeText(view)} ${headline ?? ''}`.trim();
   const facts = [
     started.at,
@@ -80,7 +80,7 @@ function renderHeader({ view, document }: Assessment): Markup {
     ...(ended === undefined ? [] : [durationText(ended.durationMs)]),
     `exit code ${document.exitCode}`,
   ];
-  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${text === '' ? NOTHING : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
+  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
 /** Renders the report as one self-contained HTML page. `sections` is extra HTML from the caller, which is inserted unescaped. */
@@ -94,7 +94,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 <main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record))}
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
-${differencesOf(view)}
+${nodeDifferencesSection(view)}
 ${failedTestCases(view, all)}
 ${timelinePicture(view)}</main></body></html>
 `;

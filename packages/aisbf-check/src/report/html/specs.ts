@@ -15,7 +15,7 @@ import type { SpecTestSummary } from '../specs/spec-summary.js';
 import { targetText } from '../specs/test-name.js';
 import { MARKS, plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
-import { type Markup, NOTHING } from './markup.js';
+import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 // Renders the specs section of the HTML report. A spec is a test that a user wrote. It runs once for each target and identity.
 
@@ -34,14 +34,14 @@ function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
   const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
   const tests = worstFirst(spec.tests, ({ status }) => [status]);
   const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map(testItem)}</ul></details>`;
-  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergence === '' ? NOTHING : html`<p class="dim">${convergence}</p>`}</td></tr>`;
+  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergence === '' ? EMPTY_MARKUP : html`<p class="dim">${convergence}</p>`}</td></tr>`;
 }
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
   const { position, targets, frame: codeExcerpt, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.verdict;
-  const source = codeExcerpt === undefined ? NOTHING : html`<pre class="frame" tabindex="0">${codeExcerpt}</pre>`;
-  const repeat = command === undefined ? NOTHING : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
+  const source = codeExcerpt === undefined ? EMPTY_MARKUP : html`<pre class="frame" tabindex="0">${codeExcerpt}</pre>`;
+  const repeat = command === undefined ? EMPTY_MARKUP : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
   const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;
   const fieldRows = fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`);
   return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${repeat}</dl></details>`;
@@ -49,11 +49,11 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
 
 /** Renders the failures of specs, followed by a table of all specs in which each row expands to its tests. `all` lifts the size limits. */
 export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
-  if (specs === undefined) return NOTHING;
+  if (specs === undefined) return EMPTY_MARKUP;
   const { rows, rest: hiddenRowsText } = specRows(specs, all ? specs.length : MAX_ROWS);
   const failures = specFailures(view, all);
   const shown = all ? failures : failures.slice(0, MAX_FAILURES);
-  const note = (text: string): Markup => (text === '' ? NOTHING : html`<p>${text}</p>`);
+  const note = (text: string): Markup => (text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`);
   // The report's headline usually counts the specs that lacked a permission. A failed run has no headline, so they are counted here.
   const skippedText = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const hiddenFailureCount = failures.length - shown.length;

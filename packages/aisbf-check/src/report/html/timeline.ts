@@ -4,7 +4,7 @@ import { durationText } from '../duration-text.js';
 import { type Span, type TimelineRow, timelineOf } from '../timeline-data.js';
 import { worstFirst } from '../worst-first.js';
 import { colourLegend } from './legend.js';
-import { type Markup, NOTHING } from './markup.js';
+import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 /** The width of the bar area in SVG units. Bars are stretched to the page, but text is not, so that it stays legible on a phone. */
 const VIEW_BOX_WIDTH = 1_000;
@@ -42,7 +42,7 @@ function renderBars({ spans }: TimelineRow, rowIndex: number, xOf: (ms: number) 
   );
   const mergedBars = (['pass', 'unknown', 'fail'] as const).map((state) => {
     const shapes = spans.filter((span) => span.state === state && !hasTooltip.has(span)).map(shape);
-    return shapes.length === 0 ? NOTHING : html`<path class="${state}" fill-opacity="0.6" d="${shapes.join('')}"/>`;
+    return shapes.length === 0 ? EMPTY_MARKUP : html`<path class="${state}" fill-opacity="0.6" d="${shapes.join('')}"/>`;
   });
   return html`${mergedBars}${barsWithTooltip}`;
 }
@@ -52,7 +52,7 @@ export function timelinePicture(view: RunView): Markup {
   const rows = worstFirst(timelineOf(view), ({ spans }) => spans.map(({ state }) => state));
   // `Math.max(...)` would exceed the limit on arguments in a large run.
   const totalMs = rows.flatMap(({ spans }) => spans).reduce((latest, { toMs }) => Math.max(latest, toMs), 1);
-  if (rows.length === 0) return NOTHING;
+  if (rows.length === 0) return EMPTY_MARKUP;
   const xOf = (ms: number): number => (ms / totalMs) * (VIEW_BOX_WIDTH - MIN_BAR_WIDTH);
   const height = rows.length * ROW_HEIGHT_PX;
   const tick = tickIntervalMs(totalMs);

@@ -1,6 +1,6 @@
 import { groupedBy, isMap } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
+import { memoizePerObject } from '../../model/once.js';
 import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
@@ -16,7 +16,7 @@ export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPEC
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
 
 /** Indexes the specs of a run by name. `memoizePerObject` caches the result for each run. */
-const specsByName = oncePer((view: RunView): ReadonlyMap<string, Spec> => {
+const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> => {
   const specs = clustersOf(view).flatMap((cluster) => cluster.specs ?? []);
   return new Map(specs.map((spec) => [spec.name, spec]));
 });
@@ -28,7 +28,7 @@ export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
   return specName === undefined ? undefined : specsByName(view).get(specName);
 }
 
-const shortFormsByName = oncePer((view: RunView): ReadonlyMap<string, ShortForm> => {
+const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
   const shortForms = clustersOf(view).flatMap((cluster) => cluster.shortForms ?? []);
   return new Map(shortForms.map((form) => [form.name, form]));
 });
@@ -51,7 +51,7 @@ export interface SpecCases {
 const NO_SPEC = '';
 
 /** Returns each spec that has test cases in this run, with those test cases. Specs come in file order, followed by the short forms. */
-export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
+export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
   const { cells: testCases } = view;
@@ -63,7 +63,7 @@ export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
 });
 
 /** Returns the position of the expectation that a test did not meet. If that is unknown, it returns the position of the spec. */
-export function failedAt(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
+export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
   if ('keys' in spec) {
     // Only a short form has `keys`, which hold the position of each of its YAML keys.
     const failedKey = failedKeyOf(cell, verdict.data['unmet']);

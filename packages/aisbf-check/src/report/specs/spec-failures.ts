@@ -4,7 +4,7 @@ import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
-import { casesBySpec, failedAt, specDataOf, specOrShortFormOf } from './spec-cases.js';
+import { casesBySpec, failureLocationOf, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
 /*
@@ -74,7 +74,7 @@ function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] 
 /** Builds the texts that describe a group of failed tests. */
 export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
   const { file = spec.file, expected, received } = specDataOf(first.verdict);
-  const at = failedAt(spec, first);
+  const at = failureLocationOf(spec, first);
   const { reason } = first.verdict;
   const isReasonRedundant = reason === `expected ${expected}, got ${received}`;
   return {

@@ -4,7 +4,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ShortForm, Spec } from '../../model/spec.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
-import { casesBySpec, failedAt, specDataOf } from './spec-cases.js';
+import { casesBySpec, failureLocationOf, specDataOf } from './spec-cases.js';
 
 // Summarises the specs (tests that the user wrote in YAML) for the JSON report.
 
@@ -60,7 +60,7 @@ function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView):
   const { node, entry, identity, vantage } = testCase;
   const { status, reason, flaky, data } = result;
   const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(result);
-  const { line, column } = failedAt(spec, judged);
+  const { line, column } = failureLocationOf(spec, judged);
   const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
   // The result lists missing permissions as `spends and mutates`, but `--allow` takes `spends,mutates`.
   const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;

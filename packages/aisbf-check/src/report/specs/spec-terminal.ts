@@ -2,7 +2,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
 import type { CasesOptions } from '../failing-cases.js';
 import { oneLine } from '../one-line.js';
-import { paintOf } from '../style.js';
+import { colourForStatus } from '../style.js';
 import { MARKS, plural } from '../words.js';
 import { wrap } from '../wrap.js';
 import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
@@ -24,7 +24,7 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
   const alignedNameLengths = rows.map(({ spec }) => spec.name.length).filter((length) => length <= MAX_NAME_COLUMN);
   const nameWidth = alignedNameLengths.reduce((widest, length) => Math.max(widest, length), 0);
   const lines = rows.flatMap(({ spec, result, latency, convergence }) => {
-    const paint = paintOf(style, spec.status);
+    const paint = colourForStatus(style, spec.status);
     const columns = [oneLine(spec.name).padEnd(nameWidth), paint(oneLine(result)), ...(latency === '' ? [] : [style.dim(latency)])];
     const row = `  ${paint(MARKS[spec.status])} ${columns.join('  ')}`;
     if (convergence === '') return [row];
@@ -41,7 +41,7 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
 function renderFailure(failure: SpecFailure, view: RunView, { style, width }: CasesOptions): string {
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.verdict;
-  const mark = paintOf(style, status)(MARKS[status]);
+  const mark = colourForStatus(style, status)(MARKS[status]);
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;
   return [
     `${mark} ${style.bold(oneLine(failure.spec.name))}${targets === '' ? '' : ` > ${targets}`}`,

@@ -7,7 +7,7 @@ import { judgeRecord } from '../../judge/judge.js';
 import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
-import type { Interim } from '../../probe/interim.js';
+import type { RunSnapshot } from '../../probe/interim.js';
 import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js';
 import { collectEvidence } from './evidence.js';
 
@@ -20,7 +20,7 @@ function isDefinite({ finding: { culprits: suspects, rivals: alternatives }, isC
 }
 
 /** Leaves out the specs (tests that the user wrote in YAML). A failed spec is never reported early, because a later finding may explain it. */
-function withoutSpecTests(record: Interim['record']): Interim['record'] {
+function withoutSpecTests(record: RunSnapshot['record']): RunSnapshot['record'] {
   const { planned, started } = record;
   if (planned === undefined || started.cluster.specs === undefined) return record;
   const testCases = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
@@ -43,7 +43,7 @@ export interface Candidate {
  * @param now decides which waivers still hold
  * @param onlyTiming keeps only findings about late or lost responses
  */
-export function candidatesIn(interim: Interim, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
+export function candidatesIn(interim: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
   const view = judgeRecord(withoutSpecTests(interim.record), checks, contractOf, interim.verdicts);
   const evidence = collectEvidence(view, interim, checks);
   // A settled test case did not pass, and needs no more probes.

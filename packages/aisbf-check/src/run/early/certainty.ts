@@ -1,8 +1,8 @@
 import { isEqual } from 'es-toolkit';
-import { isWatch } from '../../changes/sources.js';
+import { isRedisMonitor } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import { cameLate, isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { casesNamed } from '../../judge/result-queries.js';
+import { failedOnlyByTiming, isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
+import { casesWithIds } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { FactorName, Finding } from '../../model/finding.js';
@@ -30,12 +30,14 @@ export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number 
   if (support !== undefined && isBeyondDoubt(cause, support, evidence)) return CERTAIN_AFTER_MS.proven;
   if (support !== undefined && isCompleteOrRepeated(cause, support, evidence)) return CERTAIN_AFTER_MS.likely;
   if (!explainsEveryFailure(cause, evidence)) return CERTAIN_AFTER_MS.never;
-  const hasLostResponses = decisiveCases(evidence.view, cause).some((testCase) => isTimingFailure(testCase) && !cameLate(testCase));
+  const hasLostResponses = decisiveCases(evidence.view, cause).some(
+    (testCase) => isTimingFailure(testCase) && !failedOnlyByTiming(testCase),
+  );
   return hasLostResponses ? CERTAIN_AFTER_MS.lostResponses : CERTAIN_AFTER_MS.likely;
 }
 
 /** Returns the test cases that identify a cause, as opposed to those that it merely explains. */
-export const decisiveCases = (view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] => casesNamed(view, restsOn);
+export const decisiveCases = (view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] => casesWithIds(view, restsOn);
 
 /** How well the settled test cases support a cause. */
 interface Support {
@@ -134,7 +136,7 @@ function areSustainedReads(probes: readonly Observation[]): boolean {
 /** Returns true if Redis accepted the canary keys and kept them until after the decisive probes of the cause. */
 function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   // The watch is this tool's background monitor of Redis, which writes the canary keys.
-  const report = view.record.observations.findLast(isWatch);
+  const report = view.record.observations.findLast(isRedisMonitor);
   const response = report?.outcome.kind === 'answered' ? report.outcome.answer : undefined;
   const watch = response?.kind === 'redis' ? response.watch : undefined;
   if (report === undefined || watch === undefined) return false;

@@ -4,7 +4,7 @@ import { applyBaseline } from '../../diagnose/policy/baseline.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
-import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
+import type { RunSnapshot, RunSnapshotReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
@@ -24,7 +24,7 @@ const SLOWNESS_BACKOFF_FACTOR = 1.25;
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
 /** Inspects a run in progress, and reports each finding once, as soon as it is certain. With the option `first`, the first failure ends the run. */
-export class EarlyFindings implements InterimReader {
+export class EarlyFindings implements RunSnapshotReader {
   /** The fingerprints of the findings that were certain when this class ended the run. Undefined if it did not. */
   endedWith: readonly string[] | undefined;
   readonly #reported = new Set<string>();
@@ -45,11 +45,11 @@ export class EarlyFindings implements InterimReader {
   }
 
   /** Whether to inspect the run now. `results` holds the test cases that have ended. */
-  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
+  isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
     return this.#areFailuresDue(results, atMs, isIdle, waiting) || (waiting !== undefined && this.#isSlownessDue(atMs));
   }
 
-  #areFailuresDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
+  #areFailuresDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
     const tracker = this.#failureTracker;
     if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
     const hasReportedNothing = this.#reported.size === 0;
@@ -73,7 +73,7 @@ export class EarlyFindings implements InterimReader {
   }
 
   /** Inspects a snapshot and reports its new certain findings. Returns the reason for ending the run, or undefined to let it continue. */
-  read(interim: Interim): string | undefined {
+  read(interim: RunSnapshot): string | undefined {
     const { onFinding, first, failOn } = this.options;
     const findings = this.#certainIn(interim);
     for (const finding of findings) {
@@ -86,7 +86,7 @@ export class EarlyFindings implements InterimReader {
     return 'at the first finding';
   }
 
-  #certainIn(interim: Interim): readonly Finding[] {
+  #certainIn(interim: RunSnapshot): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
     const { record, verdicts: results, isIdle, waiting } = interim;
     // The record of a snapshot ends at the moment of the snapshot.

@@ -1,21 +1,21 @@
 import { once } from 'es-toolkit';
-import { isWatch, probesBy, targetOf } from '../../changes/sources.js';
+import { groupProbesByComponent, isRedisMonitor, targetOf } from '../../changes/sources.js';
 import type { Check } from '../../checks/core/check.js';
 import { replay } from '../../checks/core/check-driver.js';
 import { judgeCase } from '../../checks/core/judge-case.js';
-import { notSent } from '../../checks/core/not-sent.js';
+import { notSentPlaceholder } from '../../checks/core/not-sent.js';
 import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Suspect } from '../../model/finding.js';
-import type { Interim } from '../../probe/interim.js';
+import type { RunSnapshot } from '../../probe/interim.js';
 
 /** What an unfinished run has shown so far. */
 export interface InterimEvidence {
   /** The run as if it ended now, with provisional results for the test cases that have not ended. */
   readonly view: RunView;
   /** The final results of the test cases that have ended. */
-  readonly ended: Interim['verdicts'];
+  readonly ended: RunSnapshot['verdicts'];
   /** True if no probe is pending. */
   readonly isIdle: boolean;
   /** Test cases that failed, provisionally or finally. */
@@ -43,12 +43,12 @@ const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cas
 
 /** Probes of our background monitor of Redis (the watch) do not count as responses, because they have a result even if Redis is silent. */
 const silentComponentsIn = (view: RunView): readonly Suspect[] =>
-  probesBy(view, targetOf)
-    .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isWatch(probe)))
+  groupProbesByComponent(view, targetOf)
+    .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isRedisMonitor(probe)))
     .map(({ component }) => component);
 
 /** Sorts the results of an unfinished run by how far they can be relied on. */
-export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: Interim, checks: readonly Check[]): InterimEvidence {
+export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
   const { cells: testCases, seen: observationsByKey } = view;
   const open = testCases.filter(({ id }) => !ended.has(id));
   const incompleteTests = new Set(open.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
@@ -58,7 +58,7 @@ export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: Inte
   const hasAllResponses = ({ cell: testCase }: JudgedCase): boolean =>
     checks.some((check) => {
       if (check.id !== testCase.check) return false;
-      const { missing: missingResponses } = replay(judgeCase(check, testCase, ctx), observationsByKey, notSent);
+      const { missing: missingResponses } = replay(judgeCase(check, testCase, ctx), observationsByKey, notSentPlaceholder);
       return missingResponses === 0;
     });
   const isSettled = (testCase: JudgedCase): boolean => {

@@ -1,6 +1,6 @@
 import { runnable } from '../../model/runnable.js';
 import type { Document } from '../../report/document.js';
-import { evidenceWords } from '../../report/words.js';
+import { formatFailureCounts } from '../../report/words.js';
 
 /**
  * Asserts that a run has no findings and is not inconclusive. The error lists each finding with its evidence and what to check first. Waived
@@ -11,7 +11,7 @@ export function expectNoFindings(document: Document, { warnings = false }: { rea
   const unwaived = document.findings.filter(({ waived }) => waived === null);
   const findings = warnings ? unwaived : unwaived.filter(({ severity }) => severity !== 'warning');
   const descriptions = findings.map(
-    (finding) => `${finding.id}: ${finding.title}\n  ${evidenceWords(finding)}\n  first check: ${runnable(finding.firstCheck)}`,
+    (finding) => `${finding.id}: ${finding.title}\n  ${formatFailureCounts(finding)}\n  first check: ${runnable(finding.firstCheck)}`,
   );
   if (descriptions.length > 0)
     throw new Error(

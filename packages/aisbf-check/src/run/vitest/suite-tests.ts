@@ -1,6 +1,6 @@
 import { sortBy } from 'es-toolkit';
 import { test } from 'vitest';
-import { selects } from '../../probe/plan.js';
+import { isCaseSelected } from '../../probe/plan.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { onlyCases } from '../only-cases.js';
 import { CaseOutcomes } from './case-outcomes.js';
@@ -11,7 +11,7 @@ import type { SuiteOptions } from './options.js';
 import { createRetry } from './retries.js';
 import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
-import { sentenceOf } from './test-names.js';
+import { readableCaseName } from './test-names.js';
 
 /** Defines a Vitest test for each finding, and then one for each selected test case. Throws if the filters of a shared run select nothing. */
 export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOptions['names']): void {
@@ -19,7 +19,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOpt
   const { failOn } = plan.runOptions;
   const { shown: filters } = plan;
   const testCases = view.cells.map(({ id, cell, verdict }) => ({ id, testCase: cell, status: verdict.status }));
-  const selected = testCases.filter(({ testCase, status }) => status !== 'not-applicable' && selects(filters, testCase));
+  const selected = testCases.filter(({ testCase, status }) => status !== 'not-applicable' && isCaseSelected(filters, testCase));
   const filtersSharedRun = plan.isShared && Object.keys(filters).length > 0;
   if (filtersSharedRun && selected.length === 0) {
     // A check that did not run has a reason, which may explain why nothing is selected.
@@ -38,7 +38,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOpt
   // The tests follow the order in which the user listed the checks.
   const ordered = sortBy(selected, [({ testCase }) => filters['check']?.indexOf(testCase.check) ?? 0]);
   for (const { id, testCase } of ordered) {
-    const name = names === 'sentence' ? terminalText(sentenceOf(testCase, plan.subject.cluster)) : id;
+    const name = names === 'sentence' ? terminalText(readableCaseName(testCase, plan.subject.cluster)) : id;
     defineCaseTest({ id, name, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

@@ -16,7 +16,7 @@ export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'ide
 }
 
 /** Returns a readable name for a test case, such as `chat-default as admin on aisbf-3` or `shared cache (read) on aisbf-1`. */
-export function sentenceOf(testCase: TestCase, cluster: Cluster): string {
+export function readableCaseName(testCase: TestCase, cluster: Cluster): string {
   // `part` distinguishes the test cases of one check. It holds the name of a spec, the id of a `consistency` item, or a variant such as `read`.
   const { check, node, identity, route, part } = testCase;
   const spec = check === SPECS_CHECK ? cluster.specs?.find(({ name }) => name === part) : undefined;

@@ -4,7 +4,7 @@ import { allChecks } from '../../checks/registry.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Outcome } from '../../model/observation.js';
 import { NOBODY, SPECS_CHECK } from '../../model/spec.js';
-import { withheld } from '../../probe/scheduler/permissions.js';
+import { withheldOutcome } from '../../probe/scheduler/permissions.js';
 import { Session } from '../../probe/session.js';
 import { sendHttp } from '../../probe/transports/send-http.js';
 import { type NodeResponse, nodeResponse } from './node-response.js';
@@ -31,7 +31,7 @@ async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun,
   const limit = cluster.budget?.requests;
   // A withheld outcome means that the request was not sent.
   if (limit !== undefined && stored.totalSpent(view.record).requests >= limit)
-    return withheld('budget', `the budget of ${limit} requests is used up`);
+    return withheldOutcome('budget', `the budget of ${limit} requests is used up`);
   const neverAborted = new AbortController().signal;
   const ignoreEvent = (): undefined => undefined;
   const userAgent = `aisbf-check/${started.tool}`;

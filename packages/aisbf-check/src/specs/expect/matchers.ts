@@ -46,7 +46,7 @@ const negate = (holds: boolean | undefined): boolean | undefined => (holds === u
  * Tests a value against all conditions of a matcher. Returns undefined if a condition does not apply to the type of the value.
  * `not` passes undefined through, so that `not: { contains: x }` cannot pass on a misspelt field.
  */
-export function meets(value: Json, matcher: Matcher): boolean | undefined {
+export function meetsMatcher(value: Json, matcher: Matcher): boolean | undefined {
   const { equals, matches, oneOf, min, max, length, type, not } = matcher;
   const number = typeof value === 'number' ? value : undefined;
   const size = lengthOf(value);
@@ -58,9 +58,9 @@ export function meets(value: Json, matcher: Matcher): boolean | undefined {
     oneOf === undefined || oneOf.some((allowed) => isEqual(value, allowed)),
     min === undefined || (number === undefined ? undefined : number >= min),
     max === undefined || (number === undefined ? undefined : number <= max),
-    length === undefined || (size === undefined ? undefined : meets(size, length)),
+    length === undefined || (size === undefined ? undefined : meetsMatcher(size, length)),
     type === undefined || typeOf(value) === type,
-    not === undefined || negate(meets(value, not)),
+    not === undefined || negate(meetsMatcher(value, not)),
   ];
   return results.includes(undefined) ? undefined : results.every(Boolean);
 }

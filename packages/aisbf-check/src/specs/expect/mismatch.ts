@@ -1,6 +1,6 @@
 import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { describeMatcher, lengthOf, meets, quote } from './matchers.js';
+import { describeMatcher, lengthOf, meetsMatcher, quote } from './matchers.js';
 
 // The results of testing a response against one expectation of a spec, which is a test that the user wrote in YAML.
 
@@ -40,7 +40,7 @@ export const undecided = (why: string, because: Undecided['because'] = 'not-in-r
  * @param subject what the value is, such as `header etag`
  */
 export function evaluateMatcher(subject: string, value: Json, matcher: Matcher): Mismatch | undefined {
-  if (meets(value, matcher) === true) return undefined;
+  if (meetsMatcher(value, matcher) === true) return undefined;
   const length = matcher.length === undefined ? undefined : lengthOf(value);
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
   const { equals } = matcher;

@@ -8,7 +8,7 @@ import { DROPPED_HEADERS } from '../../record/redact.js';
 import { compileJsonSchema } from '../json-schema.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { applyExpression } from './jmespath.js';
-import { describeMatcher, isNumeric, meets, quote } from './matchers.js';
+import { describeMatcher, isNumeric, meetsMatcher, quote } from './matchers.js';
 import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
 
 /*
@@ -41,7 +41,7 @@ function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matche
   }
   // A missing header is tested as null. If the matcher does not apply to null, the header passes only if the matcher is a lone `not`.
   const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
-  const isMet = meets(null, matcher) ?? onlyForbids;
+  const isMet = meetsMatcher(null, matcher) ?? onlyForbids;
   return isMet ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
 }
 

@@ -1,5 +1,5 @@
 import { REJECTIONS } from '../../checks/scenarios/chat-result.js';
-import type { Responded } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
 import type { Assertion, SourceLocation, SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
@@ -17,24 +17,24 @@ export interface StatusMismatch {
   readonly at: SourceLocation;
 }
 
-const describeResponse = ({ http, reading: { words: errorText } }: Responded): string =>
+const describeResponse = ({ http, reading: { words: errorText } }: ExchangeWithResponse): string =>
   errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
 
 /** Returns the result code for a response whose status was not expected. */
-function codeOf({ http: { status }, reading }: Responded): SpecResult['code'] {
+function codeOf({ http: { status }, reading }: ExchangeWithResponse): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
   if (status === 429) return 'rate-limited';
   return status >= 500 || reading.isFromGateway ? 'unexpected-status' : 'unmet-expectation';
 }
 
 /** Whether the request was refused: with 401 or 403, or with an error in which AISBF itself, and not a gateway, rejects it. */
-function isRefusal({ http: { status }, reading }: Responded): boolean {
+function isRefusal({ http: { status }, reading }: ExchangeWithResponse): boolean {
   if (status === 401 || status === 403) return true;
   const isErrorFromNode = status >= 400 && !reading.isFromGateway;
   return isErrorFromNode && REJECTIONS.includes(reading.meaning.code);
 }
 
-function mismatchOf(assertion: Assertion, exchange: Responded): Mismatch | undefined {
+function mismatchOf(assertion: Assertion, exchange: ExchangeWithResponse): Mismatch | undefined {
   const { http, request, reading } = exchange;
   const isCompletion = request.chat !== undefined && reading.meaning.code === 'completed';
   const received = isCompletion ? `${http.status} with a completion` : describeResponse(exchange);
@@ -44,7 +44,7 @@ function mismatchOf(assertion: Assertion, exchange: Responded): Mismatch | undef
 }
 
 /** Detects a failure behind an accepted status. A node can send 200 although all providers failed, a stream broke off, or the completion is empty. */
-function incompleteResponse({ http, request, reading: { meaning } }: Responded): Mismatch | undefined {
+function incompleteResponse({ http, request, reading: { meaning } }: ExchangeWithResponse): Mismatch | undefined {
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
   if (meaning.code !== 'completed') return mismatch('a completion', `${http.status}: ${meaning.detail}`);
@@ -53,7 +53,7 @@ function incompleteResponse({ http, request, reading: { meaning } }: Responded):
 }
 
 /** Evaluates the `status` and `refused` expectations of a spec's step. A step with neither must return 2xx. Returns undefined if they are met. */
-export function evaluateStatus(step: SpecStep, exchange: Responded): StatusMismatch | undefined {
+export function evaluateStatus(step: SpecStep, exchange: ExchangeWithResponse): StatusMismatch | undefined {
   const declared = step.expect.filter(({ kind }) => kind === 'status' || kind === 'refused');
   const assertions: readonly Assertion[] = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
   for (const assertion of assertions) {

@@ -1,5 +1,5 @@
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
-import { model as modelName } from '../../cluster-file/value-schemas.js';
+import { modelNameSchema as modelName } from '../../cluster-file/value-schemas.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { chatSchema, stepSchema } from './spec-schema.js';

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
-import { isMap, withStandIns } from './variables.js';
+import { isMap, withVariablePlaceholders } from './variables.js';
 
 // Reads the expected values in a user's YAML test. The result is a matcher: a set of conditions, such as `{ equals: 3 }` or `{ min: 1 }`.
 
@@ -26,7 +26,7 @@ export function checkExpression(expression: string, report: (message: string) =>
   // A `{{variable}}` may stand for a name or for an index, so both are tried as placeholders. One of them must compile.
   const errors = ['x', '0'].map((standIn) => {
     try {
-      compile(withStandIns(expression, standIn));
+      compile(withVariablePlaceholders(expression, standIn));
       return undefined;
     } catch (error) {
       return reasonOf(error);
@@ -38,7 +38,7 @@ export function checkExpression(expression: string, report: (message: string) =>
 
 function checkPattern(field: Field, pattern: string): void {
   try {
-    new RegExp(withStandIns(pattern));
+    new RegExp(withVariablePlaceholders(pattern));
   } catch (error) {
     const reason = pattern.startsWith('(?i)')
       ? 'JavaScript has no (?i); write [Pp]aris for either case'

@@ -7,7 +7,7 @@ import type { HttpMethod, MultipartField, RequestAction, RequestBody } from '../
 import type { Field } from './field.js';
 import { readReferencedFile } from './referenced-files.js';
 import type { stepSchema } from './spec-schema.js';
-import { withStandIns } from './variables.js';
+import { withVariablePlaceholders } from './variables.js';
 
 // Reads a step that sends an HTTP request, in a spec (a test that the user writes in YAML).
 
@@ -32,7 +32,7 @@ const COOKIE_NAME = /^\s*[\w.-]+=(?=[^=])/;
 
 /** Returns true if a header may hold a real secret: anything besides an auth scheme, cookie names, variables and a made-up value. */
 function holdsCredential(value: string): boolean {
-  const credentials = withStandIns(value, VARIABLE_MARK)
+  const credentials = withVariablePlaceholders(value, VARIABLE_MARK)
     .replace(AUTH_SCHEME, '')
     .split(';')
     .map((credential) => credential.replace(COOKIE_NAME, '').trim());
@@ -88,7 +88,7 @@ function readRequestLine(field: Field, line: string): Pick<RequestAction, 'metho
   if (!path.startsWith('/')) return field.fail('not a valid request: write METHOD /path, such as GET /health');
   const method = METHODS.find((known) => known === word.toUpperCase());
   if (method === undefined) return field.fail(`unknown method${didYouMean(word, METHODS) || `; use one of ${METHODS.join(', ')}`}`);
-  if (/\s/.test(withStandIns(path))) return field.fail('a path cannot hold spaces: write %20, or put parameters under query');
+  if (/\s/.test(withVariablePlaceholders(path))) return field.fail('a path cannot hold spaces: write %20, or put parameters under query');
   if (/(?<!\{)\{username\}/.test(path)) return field.fail('a variable of a spec has two braces: write {{username}}');
   return { method, path };
 }

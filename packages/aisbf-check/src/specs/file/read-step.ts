@@ -9,7 +9,7 @@ import type { Defaults } from './read-defaults.js';
 import { readExpect, type StepKind } from './read-expect.js';
 import { checkExpression } from './read-matcher.js';
 import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
-import { checkFreeze, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
+import { checkFreezesUserConfig, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
 import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
 // Reads one step of a spec (a test that the user writes in YAML). A step has one action: a chat, an HTTP request, an SQL query or a Redis read.
@@ -133,7 +133,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   if (action.kind === 'request') {
     for (const identity of scope.identities) {
       if (effect === 'mutates') checkMutation(step.get('request'), identity, scope.cluster);
-      if (!scope.mayFreezeConfig) checkFreeze(step.get('request'), action, identity, scope.cluster);
+      if (!scope.mayFreezeConfig) checkFreezesUserConfig(step.get('request'), action, identity, scope.cluster);
     }
   }
   const timeoutMs = written.timeoutMs ?? scope.timeoutMs;

@@ -4,7 +4,7 @@ import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
-import { fillText, withStandIns } from './variables.js';
+import { fillText, withVariablePlaceholders } from './variables.js';
 
 // Finds the side effects of the steps in a spec (a test that the user writes in YAML), and reports steps that are unsafe to run.
 
@@ -35,7 +35,7 @@ const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
 
 /** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
 export function checkStatementReads(sql: Field, statement: string): void {
-  const keyword = SQL_WRITE.exec(withStandIns(statement).replace(SQL_QUOTED_OR_COMMENT, ' '))?.[0];
+  const keyword = SQL_WRITE.exec(withVariablePlaceholders(statement).replace(SQL_QUOTED_OR_COMMENT, ' '))?.[0];
   if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
 }
 
@@ -71,7 +71,7 @@ const CONFIG_LISTING = /^(providers|rotations|autoselects)$/;
  * Reports a request that would freeze a real user's configuration. A released AISBF node caches that configuration when the user first lists
  * models or routes, and does not refresh it (see docs/internals/aisbf 12.B). A model listing is an error, and a route listing a warning.
  */
-export function checkFreeze(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
+export function checkFreezesUserConfig(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined) return;
   if (username === testUserOf(cluster)?.username) return;

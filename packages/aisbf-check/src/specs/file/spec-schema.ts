@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { id, positive, query, text } from '../../cluster-file/value-schemas.js';
+import { idSchema, nonEmptyString, positiveInteger, sqlSelectSchema } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 
 /*
@@ -36,10 +36,10 @@ const status = z.union([
   z.int(STATUS_HELP).min(100, STATUS_HELP).max(599, STATUS_HELP),
   z.string().regex(/^[1-5](\d\d|xx|XX)$/, STATUS_HELP),
 ]);
-const jsonSchema = z.union([text, z.boolean(), z.record(z.string(), z.json())]);
+const jsonSchema = z.union([nonEmptyString, z.boolean(), z.record(z.string(), z.json())]);
 
 const toolCall = z.strictObject({
-  name: text.describe('The name of the function.'),
+  name: nonEmptyString.describe('The name of the function.'),
   arguments: optional(matchers).describe('JMESPath expressions over the parsed arguments, each with a value or conditions.'),
 });
 
@@ -51,8 +51,8 @@ export const expectSchema = z.strictObject({
   json: optional(matchers).describe('JMESPath expressions over the JSON body, the rows or the keys, each with a value or conditions.'),
   body: optional(matcher).describe('The text of the response body.'),
   schema: optional(jsonSchema).describe(`The body fits a JSON Schema: in place, in a file, or one of ${judgedSchemaNames.join(', ')}.`),
-  maxLatencyMs: optional(positive).describe('The longest time to the whole response, in milliseconds.'),
-  sameOnAllNodes: optional(z.union([z.literal(true), ...oneOrMore(text).options])).describe(
+  maxLatencyMs: optional(positiveInteger).describe('The longest time to the whole response, in milliseconds.'),
+  sameOnAllNodes: optional(z.union([z.literal(true), ...oneOrMore(nonEmptyString).options])).describe(
     'A JMESPath expression whose value all nodes must share. true compares the whole body.',
   ),
   rows: optional(matcher).describe('The rows of an sql step: their number, the list itself, or conditions.'),
@@ -60,25 +60,25 @@ export const expectSchema = z.strictObject({
   ttl: optional(matcher).describe('The seconds that the key of a redis ttl step still lives; -1 is forever, and -2 is no such key.'),
   content: optional(matcher).describe('The text of the answer to a chat.'),
   contentSchema: optional(jsonSchema).describe('The answer to a chat is JSON that fits this JSON Schema, in place or in a file.'),
-  toolCall: optional(z.union([text, toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
+  toolCall: optional(z.union([nonEmptyString, toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
     'The answer to a chat calls this tool, or each tool of a list.',
   ),
   finishReason: optional(matcher).describe('The finish_reason of a chat, such as stop or tool_calls.'),
-  servedBy: optional(oneOrMore(id)).describe('The only providers that may serve this chat, or be members of its route.'),
-  maxFirstTokenMs: optional(positive).describe('The longest time to the first token of a chat with stream: true, in milliseconds.'),
-  maxTokens: optional(positive).describe('The most tokens that a chat may use (usage.total_tokens).'),
+  servedBy: optional(oneOrMore(idSchema)).describe('The only providers that may serve this chat, or be members of its route.'),
+  maxFirstTokenMs: optional(positiveInteger).describe('The longest time to the first token of a chat with stream: true, in milliseconds.'),
+  maxTokens: optional(positiveInteger).describe('The most tokens that a chat may use (usage.total_tokens).'),
   refused: optional(z.literal(true)).describe('true: the node must refuse this chat.'),
 });
 
-const message = z.object({ role: text.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
+const message = z.object({ role: nonEmptyString.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
 
 /** The fields that released AISBF nodes pass on to a provider (see docs/internals/aisbf 1.6), and our shorthand `prompt`. */
 export const chatSchema = z
   .object({
     model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
-    prompt: optional(text).describe('A short form of messages: one message of the user.'),
+    prompt: optional(nonEmptyString).describe('A short form of messages: one message of the user.'),
     messages: optional(z.array(message).min(1, 'must not be empty')).describe('The messages, as in the OpenAI API.'),
-    max_tokens: optional(positive).describe('The longest answer, in tokens.'),
+    max_tokens: optional(positiveInteger).describe('The longest answer, in tokens.'),
     temperature: optional(z.number()).describe('The sampling temperature.'),
     stream: optional(z.boolean()).describe('true: the answer is streamed, and expectations apply to the assembled answer.'),
     tools: optional(z.array(z.json())).describe('The tools that the model may call, as in the OpenAI API.'),
@@ -87,25 +87,25 @@ export const chatSchema = z
   .catchall(z.json());
 
 const uploadedFile = z.strictObject({
-  file: text.describe('The path of the file, relative to the spec file.'),
-  filename: optional(text).describe('The file name that is sent. Default: the name of the file.'),
-  contentType: optional(text).describe('The media type that is sent. Default: application/octet-stream.'),
+  file: nonEmptyString.describe('The path of the file, relative to the spec file.'),
+  filename: optional(nonEmptyString).describe('The file name that is sent. Default: the name of the file.'),
+  contentType: optional(nonEmptyString).describe('The media type that is sent. Default: application/octet-stream.'),
 });
 
 const capture = z.strictObject({
-  json: optional(text).describe('A JMESPath expression over the JSON body, the rows or the keys.'),
-  header: optional(text).describe('The name of a response header.'),
+  json: optional(nonEmptyString).describe('A JMESPath expression over the JSON body, the rows or the keys.'),
+  header: optional(nonEmptyString).describe('The name of a response header.'),
   secret: optional(z.boolean()).describe('true: the value appears in no output.'),
 });
 
 export const stepSchema = z.strictObject({
   chat: optional(definedElsewhere('chat')).describe('Sends a chat completion: the fields of the OpenAI request, or model and prompt.'),
   request: optional(z.string()).describe('Sends an HTTP request: METHOD /path.'),
-  sql: optional(query).describe('Runs one SELECT statement on the MySQL of the cluster file.'),
+  sql: optional(sqlSelectSchema).describe('Runs one SELECT statement on the MySQL of the cluster file.'),
   redis: optional(
     z.strictObject({
-      scan: optional(text).describe('Lists the keys that match this pattern.'),
-      ttl: optional(text).describe('Reads how many seconds this key still lives.'),
+      scan: optional(nonEmptyString).describe('Lists the keys that match this pattern.'),
+      ttl: optional(nonEmptyString).describe('Reads how many seconds this key still lives.'),
     }),
   ).describe('Reads keys, never values, from the Redis of the cluster file.'),
   headers: optional(textFields).describe('The headers of a request. Credentials come from as.'),
@@ -116,25 +116,27 @@ export const stepSchema = z.strictObject({
     'The body of a request, sent as multipart/form-data: texts, and files as { file: PATH }.',
   ),
   body: optional(z.string()).describe('The body of a request, sent as it is.'),
-  as: optional(id).describe('The identity that sends this step, or nobody. Default: that of the spec.'),
-  on: optional(oneOrMore(id)).describe('Where this step is sent: same (the default), others, nodes, balancer, or ids of nodes.'),
+  as: optional(idSchema).describe('The identity that sends this step, or nobody. Default: that of the spec.'),
+  on: optional(oneOrMore(idSchema)).describe('Where this step is sent: same (the default), others, nodes, balancer, or ids of nodes.'),
   expect: optional(definedElsewhere('expect')).describe('What the response must be like.'),
-  capture: optional(z.record(z.string(), z.union([text, capture]))).describe(
+  capture: optional(z.record(z.string(), z.union([nonEmptyString, capture]))).describe(
     'Variables for later steps: a name with a JMESPath expression, or with { json | header, secret }.',
   ),
   within: optional(z.union([z.string(), z.number()])).describe('Repeats the step until it passes, for at most this long: 500ms, 2s, 1m.'),
-  timeoutMs: optional(positive).describe('How long to wait for one response, in milliseconds.'),
+  timeoutMs: optional(positiveInteger).describe('How long to wait for one response, in milliseconds.'),
   effect: optional(z.enum(['read', 'mutates', 'spends'])).describe('The side effect of a request, if its method and path mislead.'),
   cache: optional(z.literal('allow')).describe('allow: the chat gets no unique marker, so the response cache may answer it.'),
   forceStream: optional(z.boolean()).describe('true: send the stream even if it may put an Ollama provider into cooldown.'),
 });
 
 const specOptions = {
-  as: optional(oneOrMore(id)).describe('The identity that sends the steps, a list (one test each), or nobody.'),
-  on: optional(oneOrMore(id)).describe('Where the spec runs: nodes, balancer, or ids of nodes. Default: every node and the balancer.'),
-  tags: optional(z.union([id, z.array(id)])).describe('Labels by which --tag selects specs.'),
+  as: optional(oneOrMore(idSchema)).describe('The identity that sends the steps, a list (one test each), or nobody.'),
+  on: optional(oneOrMore(idSchema)).describe(
+    'Where the spec runs: nodes, balancer, or ids of nodes. Default: every node and the balancer.',
+  ),
+  tags: optional(z.union([idSchema, z.array(idSchema)])).describe('Labels by which --tag selects specs.'),
   severity: optional(z.enum(['error', 'warning'])).describe('warning: a failure is reported, and does not fail the run. Default: error.'),
-  skip: optional(z.union([text, z.boolean()])).describe('The reason why the spec is not run.'),
+  skip: optional(z.union([nonEmptyString, z.boolean()])).describe('The reason why the spec is not run.'),
   passes: optional(z.string()).describe('How many attempts must pass, such as 2 of 3.'),
   mayFreezeConfig: optional(z.boolean()).describe(
     "true: the spec may list the models of a user other than the test user. That freezes the user's configuration on a released node.",
@@ -145,7 +147,7 @@ const values = z.array(z.json()).min(1, 'must not be empty');
 export const eachSchema = z.union([z.record(z.string(), values), z.array(z.record(z.string(), z.json())).min(1, 'must not be empty')]);
 
 export const specSchema = z.strictObject({
-  name: optional(text).describe('What the spec demands. It is the name of its tests, and no other spec may have it.'),
+  name: optional(nonEmptyString).describe('What the spec demands. It is the name of its tests, and no other spec may have it.'),
   each: optional(definedElsewhere('each')).describe(
     'Variables with lists of values (one spec for each combination), or a list of such combinations.',
   ),

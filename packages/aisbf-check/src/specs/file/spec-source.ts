@@ -1,5 +1,5 @@
 import type { Problem } from '../../cluster-file/problem.js';
-import { problemsIn } from '../../cluster-file/problems-in.js';
+import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
 import type { JsonSchema, SourceLocation } from '../../model/spec.js';
@@ -31,6 +31,6 @@ export class SpecSource {
   problems(kind: 'errors' | 'warnings'): readonly Problem[] {
     // `locateProblems` adds the syntax errors of the YAML, which must not appear among the warnings.
     const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };
-    return problemsIn(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
+    return locateProblems(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
   }
 }

@@ -18,7 +18,7 @@ export const isMap = (value: unknown): value is Readonly<Record<string, unknown>
 export const variablesIn = (text: string): readonly string[] => [...text.matchAll(VARIABLE)].map(([, name = '']) => name);
 
 /** Replaces every variable with a placeholder, so that the syntax around the variables can be checked before the run. */
-export const withStandIns = (text: string, standIn = 'x'): string => text.replace(VARIABLE, standIn);
+export const withVariablePlaceholders = (text: string, standIn = 'x'): string => text.replace(VARIABLE, standIn);
 
 /** Fills in the bound variables, and leaves all others as they are. */
 export const fillText = (text: string, bindings: Bindings): string =>

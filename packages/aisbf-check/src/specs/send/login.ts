@@ -2,7 +2,7 @@ import type { CheckContext } from '../../checks/core/check.js';
 import { type Judging, observe } from '../../checks/core/judging.js';
 import { balancerLoginRequest, loginRequest } from '../../checks/probes/dashboard.js';
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { loginMeaning } from '../../contracts/dashboard.js';
+import { classifyLoginResponse } from '../../contracts/dashboard.js';
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
 import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
@@ -10,7 +10,7 @@ import { sessionName } from './http-request.js';
 
 // Logs in to the AISBF dashboard for specs, the tests that the user wrote.
 
-export const accountOf = ({ cluster }: CheckContext, id: string): DashboardAccount | undefined =>
+export const dashboardAccountOf = ({ cluster }: CheckContext, id: string): DashboardAccount | undefined =>
   cluster.dashboards?.find((account) => account.id === id);
 
 /**
@@ -18,13 +18,13 @@ export const accountOf = ({ cluster }: CheckContext, id: string): DashboardAccou
  * All specs share one login on each target, because 10 failed logins lock the account.
  * This is a generator (`Judging`): `yield* observe(request)` lets the runner send the request, and waits for the outcome.
  */
-export function* failedLogin(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
+export function* logInAndReturnFailure(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
   const form = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
   const withCookieJar = { ...form, jar: sessionName(account.id, to) };
   // The runner sends requests with the same key only once. `step` marks the request as part of a spec, here without special options.
   const request: HttpRequest = { ...withCookieJar, key: requestKey(withCookieJar), step: {} };
   const http = httpResponseOf(yield* observe(request));
   if (http === undefined) return request;
-  const isLoggedIn = loginMeaning(responseView(http), http.headers['location']) === 'logged-in';
+  const isLoggedIn = classifyLoginResponse(responseView(http), http.headers['location']) === 'logged-in';
   return isLoggedIn ? undefined : request;
 }

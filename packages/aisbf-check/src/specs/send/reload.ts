@@ -1,6 +1,6 @@
 import type { CheckContext } from '../../checks/core/check.js';
 import { type Judging, observeAll } from '../../checks/core/judging.js';
-import { nodesBehind, testUserOf } from '../../checks/core/nodes.js';
+import { nodesReachedThrough, testUserOf } from '../../checks/core/nodes.js';
 import { reloadRequest } from '../../checks/probes/dashboard.js';
 import { toNode } from '../../checks/probes/http.js';
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
@@ -21,12 +21,12 @@ export interface Reload {
 }
 
 /** Returns the reload that a test needs. Returns undefined if the spec changes nothing, or if the test user has no dashboard account. */
-export function reloadAfter({ ctx, spec, origin }: SpecTest): Reload | undefined {
+export function planReloadAfter({ ctx, spec, origin }: SpecTest): Reload | undefined {
   if (!changesCluster(spec)) return undefined;
   const username = testUserOf(ctx.cluster)?.username;
   const account = ctx.cluster.dashboards?.find((candidate) => candidate.username === username);
   const targets = spec.steps.flatMap((step) => stepTargets(ctx, step, origin));
-  const nodes = [...new Set(targets.flatMap((to) => nodesBehind(ctx, to)))];
+  const nodes = [...new Set(targets.flatMap((to) => nodesReachedThrough(ctx, to)))];
   return account && { account, nodes };
 }
 

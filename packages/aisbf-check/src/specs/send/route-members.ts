@@ -1,11 +1,11 @@
 import { uniq } from 'es-toolkit';
 import { attempt, end, type Judging, observeAll, together } from '../../checks/core/judging.js';
-import { identityOf, nodesBehind } from '../../checks/core/nodes.js';
-import { harmKind } from '../../checks/probes/chat.js';
+import { identityOf, nodesReachedThrough } from '../../checks/core/nodes.js';
+import { providerRoutingKind } from '../../checks/probes/chat.js';
 import { toNode } from '../../checks/probes/http.js';
-import { controlsFor } from '../../checks/scenarios/controls.js';
+import { controlChatsFor } from '../../checks/scenarios/controls.js';
 import { reachableProviders } from '../../checks/scenarios/disabled-providers.js';
-import { type Members, membersOf } from '../../checks/scenarios/members.js';
+import { fetchRouteProviders, type RouteProviders } from '../../checks/scenarios/members.js';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { Secret } from '../../model/secret.js';
@@ -20,7 +20,7 @@ const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(
 
 export const callerOf = ({ ctx, identity }: StepCall): Identity => identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
 
-const isSingleProvider = (model: ModelRef): boolean => harmKind(model) === 'direct';
+const isSingleProvider = (model: ModelRef): boolean => providerRoutingKind(model) === 'direct';
 
 /** The providers behind a route (the model name of a chat). Both lists are undefined if no node behind the target lists the route. */
 export interface RouteMembers {
@@ -36,16 +36,16 @@ function* membersOnNode(
   node: string,
   model: ModelRef,
   isStream: boolean,
-): Judging<{ readonly members: Members; readonly reachable: readonly string[] }> {
+): Judging<{ readonly members: RouteProviders; readonly reachable: readonly string[] }> {
   const { ctx } = call;
-  const members = yield* membersOf(ctx, toNode(node), model, callerOf(call));
+  const members = yield* fetchRouteProviders(ctx, toNode(node), model, callerOf(call));
   if (!isSingleProvider(model)) {
     const reachable = yield* reachableProviders(ctx, toNode(node), members);
     return { members, reachable };
   }
   if (isStream) {
     // One failed stream already starts a cooldown, so a plain chat must first show that the provider works.
-    const plainChats = yield* controlsFor(ctx, toNode(node), members.members);
+    const plainChats = yield* controlChatsFor(ctx, toNode(node), members.members);
     yield* observeAll(plainChats);
   }
   return { members, reachable: members.providers };
@@ -58,7 +58,7 @@ function* membersOnNode(
  */
 export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> {
   const { ctx, to } = call;
-  const attempts = yield* together(nodesBehind(ctx, to).map((node) => attempt(membersOnNode(call, node, model, isStream))));
+  const attempts = yield* together(nodesReachedThrough(ctx, to).map((node) => attempt(membersOnNode(call, node, model, isStream))));
   const [first] = attempts;
   // `attempt` returns either a value, or the result (`verdict`) with which the lookup ended early.
   const gotNoResponse = first?.kind === 'ended' && first.verdict.code === 'no-answer';

@@ -1,6 +1,6 @@
 import { end, type Judging } from '../../checks/core/judging.js';
 import { needMissing } from '../../checks/core/results.js';
-import { isWrongTarget, meaningOf } from '../../checks/scenarios/chat-targets.js';
+import { isWrongTarget, sendAndClassifyChat } from '../../checks/scenarios/chat-targets.js';
 import type { ChatTarget } from '../../contracts/contract.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
@@ -46,7 +46,7 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
   for (const target of targets) {
     const sent = yield* sendTo(target, action, call);
     if (sent.request.kind !== 'http') return sent;
-    const classifiedResponse = yield* meaningOf(sent.request);
+    const classifiedResponse = yield* sendAndClassifyChat(sent.request);
     if (classifiedResponse === undefined || !isWrongTarget(classifiedResponse)) return sent;
     first ??= sent;
   }

@@ -1,9 +1,9 @@
 import { attempt, end, type Judging, observe, together } from '../../checks/core/judging.js';
-import { nodesBehind } from '../../checks/core/nodes.js';
-import { harmKind } from '../../checks/probes/chat.js';
+import { nodesReachedThrough } from '../../checks/core/nodes.js';
+import { providerRoutingKind } from '../../checks/probes/chat.js';
 import { toNode } from '../../checks/probes/http.js';
-import { meaningOf } from '../../checks/scenarios/chat-targets.js';
-import { groupOf } from '../../checks/scenarios/send-chat.js';
+import { sendAndClassifyChat } from '../../checks/scenarios/chat-targets.js';
+import { providerGroupNameOf } from '../../checks/scenarios/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -44,10 +44,10 @@ export function inferenceRequest(call: StepCall, parts: RequestParts, chat: Chat
  */
 function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<boolean> {
   const results = yield* together(
-    nodesBehind(call.ctx, call.to).map(function* (node): Judging<boolean> {
+    nodesReachedThrough(call.ctx, call.to).map(function* (node): Judging<boolean> {
       const sent = yield* attempt(sendInference({ ...call, to: toNode(node) }, inference));
       if (sent.kind !== 'value' || sent.value.request.kind !== 'http') return false;
-      const response = yield* meaningOf(sent.value.request);
+      const response = yield* sendAndClassifyChat(sent.value.request);
       return response?.reachedProvider === false && response.code !== 'in-cooldown';
     }),
   );
@@ -71,13 +71,13 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
   // Requests with unknown providers get a group name (`sentinel`). The runner sends a group one by one, and stops at the first failure.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
-  const kind = harmKind(model);
+  const kind = providerRoutingKind(model);
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
   if (call.to.kind === 'balancer' && kind === 'direct') isHarmless = yield* isRejectedByAllNodes(call, inference);
-  const group = reachable === undefined && { sentinel: groupOf({ identity: callerOf(call), model }) };
+  const group = reachable === undefined && { sentinel: providerGroupNameOf({ identity: callerOf(call), model }) };
   return { harm: { kind, providers: isHarmless ? [] : reachable, ...group, ...stream }, members: listed };
 }
 
@@ -85,7 +85,7 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
 export function* sendInference(call: StepCall, inference: Inference): Judging<SentStep> {
   const { model, isChat } = inference;
   const { harm, members } = yield* harmOf(call, inference);
-  const provider = model !== undefined && harmKind(model) === 'direct' ? model.id : undefined;
+  const provider = model !== undefined && providerRoutingKind(model) === 'direct' ? model.id : undefined;
   const request = inferenceRequest(call, inference.partsFor(call), isChat ? harm : { ...harm, isOtherInference: true }, provider);
   yield* observe(request);
   return { request, members };

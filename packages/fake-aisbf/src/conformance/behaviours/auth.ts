@@ -1,11 +1,11 @@
-import { type Asker, type Behaviour, behaviour, type Request } from '../behaviour.js';
+import { type Behaviour, behaviour, type CallerKind, type Request } from '../behaviour.js';
 
 /** Defines a behaviour: a request whose response is compared with those of AISBF releases. `section` refers to `docs/internals/aisbf`. */
 const define = (id: string, title: string, section: string, request: Request): Behaviour =>
   behaviour({ id, title, citation: section, request });
 
 /** `as` selects the token: none (`nobody`), an unknown one (`stranger`), a `global` one, or that of a `user`. */
-const requestAs = (as: Asker, path: string): Request => ({ as, path });
+const requestAs = (as: CallerKind, path: string): Request => ({ as, path });
 
 /** These behaviours cover which tokens a node accepts, and the errors that it returns for the others (docs/internals/aisbf 1.2, 1.3, 2). */
 export const auth: readonly Behaviour[] = [

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Asker, type Behaviour, behaviour, type Reply, statusAndBody } from '../behaviour.js';
+import { type Behaviour, behaviour, type CallerKind, type Reply, statusAndBody } from '../behaviour.js';
 
 // A behaviour is a conformance test: a request, and a `show` function that reduces the response to a text. That text is compared with the
 // one recorded from an AISBF release.
@@ -58,7 +58,7 @@ const define = (
   citation: string,
   path: string,
   show: Behaviour['show'] = statusAndBody,
-  as: Asker = 'global',
+  as: CallerKind = 'global',
 ): Behaviour => behaviour({ id, title, citation, request: { as, path } }, show);
 
 /** These behaviours compare the keys of a node's listings, and ignore the cluster-specific values (docs/internals/aisbf 1.3, 1.4, D8). */

@@ -1,4 +1,4 @@
-import { type Asker, type Behaviour, behaviour, type Reply, statusAndBody } from '../behaviour.js';
+import { type Behaviour, behaviour, type CallerKind, type Reply, statusAndBody } from '../behaviour.js';
 
 /** Masks the list of available names in an error, because it differs between clusters. */
 const withoutAvailableNames = (reply: Reply): string => statusAndBody(reply).replace(/(Available[\w ]*): \[[^\]]*\]/, '$1: […]');
@@ -9,7 +9,7 @@ const chat = (model: string): string => JSON.stringify({ model, messages: [{ rol
  * Defines a behaviour: a request whose response is compared with those recorded from AISBF releases.
  * @param as selects the token: none (`nobody`), an unknown one (`stranger`), a `global` one, or that of a `user`
  */
-function refused(id: string, title: string, body: string, path = '/api/v1/chat/completions', as: Asker = 'global'): Behaviour {
+function refused(id: string, title: string, body: string, path = '/api/v1/chat/completions', as: CallerKind = 'global'): Behaviour {
   return behaviour(
     { id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } },
     withoutAvailableNames,

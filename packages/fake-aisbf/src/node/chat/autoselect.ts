@@ -1,12 +1,12 @@
 import type { AutoselectConfig } from '../config.js';
 import { HttpError } from '../http-error.js';
-import { isList, member, textOf } from '../json.js';
+import { isList, jsonProperty, stringOrEmpty } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { readCached, writeCached } from './cached.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { rotationChat } from './rotation.js';
-import { type AutoselectOwner, selectionFor } from './selection.js';
-import { recordResponse } from './usage.js';
+import { type AutoselectOwner, selectRotation } from './selection.js';
+import { recordResponseUsage } from './usage.js';
 
 // An autoselect is a route on which a model chooses one of several rotations (lists of providers with failover) for each chat.
 // A result of the kind `dict` is a completion that AISBF built itself, and one of the kind `object` comes from a provider's SDK.
@@ -27,8 +27,8 @@ function contentOf(result: ChatResult): string {
   if (result.kind !== 'dict' && result.kind !== 'object') return '';
   const choices = result.body['choices'];
   const firstChoice = isList(choices) ? choices[0] : undefined;
-  const message = member(firstChoice, 'message');
-  return textOf(member(message, 'content'));
+  const message = jsonProperty(firstChoice, 'message');
+  return stringOrEmpty(jsonProperty(message, 'content'));
 }
 
 /** Returns whether the chosen rotation succeeded, so that no other needs to be tried. */
@@ -63,7 +63,7 @@ async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
   const failed: string[] = [];
   for (;;) {
     const remaining = ordered.filter((id) => !failed.includes(id));
-    const selected = await selectionFor(chat.node, chat.owner, chat.autoselect, chat.request, failed);
+    const selected = await selectRotation(chat.node, chat.owner, chat.autoselect, chat.request, failed);
     const choice = selected !== undefined && remaining.includes(selected) ? selected : remaining[0];
     if (choice === undefined) throw new HttpError(502, 'All autoselect models failed');
     const isLast = remaining.length === 1;
@@ -91,7 +91,7 @@ export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> 
   await writeCached(node, request, NO_ENDPOINT, result.body);
   if (result.kind === 'dict') {
     const execution = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
-    await recordResponse(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);
+    await recordResponseUsage(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);
   }
   return result;
 }

@@ -4,11 +4,11 @@ import type { JsonObject } from '../json.js';
 import { endpointOf, type FakeNode } from '../node.js';
 import { buildProvider, type ProviderHandler } from '../provider-handler.js';
 import type { DisabledReason } from '../provider-state.js';
-import { dumps } from '../python.js';
+import { pythonJsonDumps } from '../python.js';
 import { UpstreamError } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import { type Caller, type ChatRequest, type ChatResponse, type ChatResult, estimateTokens } from './chat-types.js';
-import { recordEstimate, recordResponse } from './usage.js';
+import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 
 /** A chat that names one provider directly, instead of a route that chooses among several. */
 export interface DirectChat {
@@ -40,7 +40,7 @@ async function enabledProvider(chat: DirectChat): Promise<ProviderHandler> {
 }
 
 /** Adds the size of the prompt, which AISBF reports in the completions that it builds itself. */
-export const withContext = (body: JsonObject, request: ChatRequest): JsonObject => ({
+export const withPromptSize = (body: JsonObject, request: ChatRequest): JsonObject => ({
   ...body,
   usage: { ...(typeof body['usage'] === 'object' ? body['usage'] : {}), effective_context: estimateTokens(request.messages) },
 });
@@ -67,15 +67,15 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const usageDetails = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
   try {
     const response = await provider.chat(request);
-    const result = response.kind === 'dict' ? { ...response, body: withContext(response.body, request) } : response;
+    const result = response.kind === 'dict' ? { ...response, body: withPromptSize(response.body, request) } : response;
     await writeCached(node, requestForCache, endpoint, result.body);
     await provider.state.recordSuccess();
-    if (usageDetails) await recordResponse(node, usageDetails, result);
+    if (usageDetails) await recordResponseUsage(node, usageDetails, result);
     return { ...result, executed: true };
   } catch (cause) {
     const passes429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
     if (!passes429) await provider.state.recordFailure();
-    if (usageDetails) await recordEstimate(node, usageDetails, cause instanceof Error ? cause.name : 'Exception');
+    if (usageDetails) await recordEstimatedUsage(node, usageDetails, cause instanceof Error ? cause.name : 'Exception');
     const providerWasCalled = true;
     throw new HttpError(passes429 ? 429 : 500, messageOf(cause), { cause }, providerWasCalled);
   }
@@ -94,12 +94,12 @@ async function* directChunks(chat: DirectChat, provider: ProviderHandler): Async
     yield* provider.stream(request);
     await provider.state.recordSuccess();
     const errorType = null;
-    if (usageDetails) await recordEstimate(node, usageDetails, errorType);
+    if (usageDetails) await recordEstimatedUsage(node, usageDetails, errorType);
   } catch (error) {
     await provider.state.recordFailure();
-    if (usageDetails) await recordEstimate(node, usageDetails, error instanceof Error ? error.name : 'Exception');
+    if (usageDetails) await recordEstimatedUsage(node, usageDetails, error instanceof Error ? error.name : 'Exception');
     // The status has already been sent, so only this event shows the failure to the client.
-    yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
+    yield `data: ${pythonJsonDumps({ error: messageOf(error) })}\n\n`;
   }
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isList, isObject, type Json, type JsonObject, member, textOf } from '../json.js';
-import { dumps } from '../python.js';
+import { isList, isObject, type Json, type JsonObject, jsonProperty, stringOrEmpty } from '../json.js';
+import { pythonJsonDumps } from '../python.js';
 import { unixNow } from './chat-types.js';
 
 // A rotation is a list of providers with failover. This file builds the notices that a client gets when a failover happened.
@@ -34,29 +34,29 @@ export function failoverNotice(rotation: string, preferred: Served, used: Served
 function withBanner(choice: Json | undefined, banner: string): Json {
   if (!isObject(choice)) return choice ?? null;
   const message = isObject(choice['message']) ? choice['message'] : {};
-  return { ...choice, message: { ...message, content: banner + textOf(message['content']) } };
+  return { ...choice, message: { ...message, content: banner + stringOrEmpty(message['content']) } };
 }
 
 /** Adds the notice to a completion, both as a banner before the text and as the field `aisbf_failover`. */
-export function withNotice(body: JsonObject, notice: FailoverNotice): JsonObject {
+export function withFailoverNotice(body: JsonObject, notice: FailoverNotice): JsonObject {
   const choices = body['choices'];
   const [first, ...rest] = isList(choices) ? choices : [];
   return { ...body, choices: first === undefined ? [] : [withBanner(first, notice.banner), ...rest], aisbf_failover: notice.metadata };
 }
 
-const headerText = (value: unknown): string => textOf(value).replace(/[^\u0020-\u007e]/g, '');
+const headerText = (value: unknown): string => stringOrEmpty(value).replace(/[^\u0020-\u007e]/g, '');
 
 /** Returns the response headers for the given `aisbf_failover` field. There are none without a failover. */
 export function failoverHeaders(metadata: Json | undefined): Readonly<Record<string, string>> {
-  if (member(metadata, 'switched') !== true) return {};
-  const used = member(metadata, 'used');
-  const preferred = member(metadata, 'preferred');
+  if (jsonProperty(metadata, 'switched') !== true) return {};
+  const used = jsonProperty(metadata, 'used');
+  const preferred = jsonProperty(metadata, 'preferred');
   return {
     'x-aisbf-failover': 'true',
-    'x-aisbf-provider': headerText(member(used, 'provider')),
-    'x-aisbf-model': headerText(member(used, 'model')),
-    'x-aisbf-preferred-provider': headerText(member(preferred, 'provider')),
-    'x-aisbf-preferred-model': headerText(member(preferred, 'model')),
+    'x-aisbf-provider': headerText(jsonProperty(used, 'provider')),
+    'x-aisbf-model': headerText(jsonProperty(used, 'model')),
+    'x-aisbf-preferred-provider': headerText(jsonProperty(preferred, 'provider')),
+    'x-aisbf-preferred-model': headerText(jsonProperty(preferred, 'model')),
   };
 }
 
@@ -73,5 +73,5 @@ export function noticeChunk(notice: FailoverNotice, used: Served): string {
     aisbf_failover: notice.metadata,
     choices: [{ index: 0, delta: { role: 'assistant', content: notice.banner }, finish_reason: null }],
   };
-  return `data: ${dumps(chunk)}\n\n`;
+  return `data: ${pythonJsonDumps(chunk)}\n\n`;
 }

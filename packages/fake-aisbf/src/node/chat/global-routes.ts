@@ -1,6 +1,6 @@
 import { HttpError } from '../http-error.js';
 import { type FakeNode, splitModel } from '../node.js';
-import { repr } from '../python.js';
+import { pythonRepr } from '../python.js';
 import { autoselectChat } from './autoselect.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { directChat, directStream } from './direct.js';
@@ -18,22 +18,23 @@ export interface RouteCall {
 const globalOwner = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
 
 /** Formats the keys as a Python list, as the error messages of real AISBF do. */
-export const keysText = (map: ReadonlyMap<string, unknown>): string => repr([...map.keys()]);
+export const keysAsPythonList = (map: ReadonlyMap<string, unknown>): string => pythonRepr([...map.keys()]);
 
 /** Handles a chat for the global rotation `id`, which has no `rotation/` prefix. */
-export function globalRotation({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
+export function globalRotationChat({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const rotation = node.config.rotations.get(id);
-  if (rotation === undefined) throw new HttpError(400, `Rotation '${id}' not found. Available: ${keysText(node.config.rotations)}`);
+  if (rotation === undefined) throw new HttpError(400, `Rotation '${id}' not found. Available: ${keysAsPythonList(node.config.rotations)}`);
   return rotationChat({ node, rotationId: id, rotation, owner: globalOwner(node), request: { ...request, model: id }, caller });
 }
 
-export function globalAutoselect({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
+export function globalAutoselectChat({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const autoselect = node.config.autoselects.get(id);
-  if (autoselect === undefined) throw new HttpError(400, `Autoselect '${id}' not found. Available: ${keysText(node.config.autoselects)}`);
+  if (autoselect === undefined)
+    throw new HttpError(400, `Autoselect '${id}' not found. Available: ${keysAsPythonList(node.config.autoselects)}`);
   return autoselectChat({ node, autoselectId: id, autoselect, owner: globalOwner(node), request: { ...request, model: id }, caller });
 }
 
-export function globalProvider({ node, request, caller }: RouteCall, providerId: string, model: string): Promise<ChatResult> {
+export function globalProviderChat({ node, request, caller }: RouteCall, providerId: string, model: string): Promise<ChatResult> {
   const cachedConfig = node.config.providers.get(providerId);
   const chat = { node, providerId, ownerId: null, cachedConfig, request: { ...request, model }, caller };
   return request.stream ? directStream(chat) : directChat(chat);
@@ -46,10 +47,10 @@ export function globalChat(call: RouteCall): Promise<ChatResult> {
   const parts = splitModel(call.node, call.request.model ?? '');
   if (parts === undefined) throw new HttpError(400, badFormat);
   const [kind, rest] = parts;
-  if (kind === 'autoselect' || kind === 'autoselections') return globalAutoselect(call, rest);
-  if (kind === 'rotation' || kind === 'rotations') return globalRotation(call, rest);
+  if (kind === 'autoselect' || kind === 'autoselections') return globalAutoselectChat(call, rest);
+  if (kind === 'rotation' || kind === 'rotations') return globalRotationChat(call, rest);
   if (!call.node.config.providers.has(kind)) throw new HttpError(404, `Provider '${kind}' not found`);
-  return globalProvider(call, kind, rest);
+  return globalProviderChat(call, kind, rest);
 }
 
 /** `POST /api/{provider}/chat/completions`: the part of the model before its first slash is ignored. */
@@ -57,20 +58,20 @@ export function providerPathChat(call: RouteCall, providerId: string): Promise<C
   const parts = splitModel(call.node, call.request.model ?? '');
   if (parts === undefined) throw new HttpError(400, badFormat);
   if (!call.node.config.providers.has(providerId)) throw new HttpError(400, `Provider ${providerId} not found`);
-  return globalProvider(call, providerId, parts[1]);
+  return globalProviderChat(call, providerId, parts[1]);
 }
 
 /** `POST /api/rotations/chat/completions`: the model is a bare id. */
 export function rotationPathChat(call: RouteCall): Promise<ChatResult> {
   const id = call.request.model ?? '';
   if (!call.node.config.rotations.has(id)) throw new HttpError(404, `Rotation '${id}' not found`);
-  return globalRotation(call, id);
+  return globalRotationChat(call, id);
 }
 
 /** `POST /api/autoselect/chat/completions`: the model is a bare id. */
 export function autoselectPathChat(call: RouteCall): Promise<ChatResult> {
   const id = call.request.model ?? '';
   const { autoselects } = call.node.config;
-  if (!autoselects.has(id)) throw new HttpError(400, `Model '${id}' not found. Available autoselect: ${keysText(autoselects)}`);
-  return globalAutoselect(call, id);
+  if (!autoselects.has(id)) throw new HttpError(400, `Model '${id}' not found. Available autoselect: ${keysAsPythonList(autoselects)}`);
+  return globalAutoselectChat(call, id);
 }

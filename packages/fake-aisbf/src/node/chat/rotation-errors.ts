@@ -1,7 +1,7 @@
 import type { RotationConfig } from '../config.js';
 import type { JsonObject } from '../json.js';
 import type { FakeNode } from '../node.js';
-import { dumps, repr } from '../python.js';
+import { pythonJsonDumps, pythonRepr } from '../python.js';
 import { type ChatResult, unixNow } from './chat-types.js';
 
 // A rotation is a list of providers with failover. When all of them fail, real AISBF returns a completion whose text describes the
@@ -28,8 +28,8 @@ function providerStatusLine(node: FakeNode, id: string, labelWithoutCooldown: st
 
 async function* errorChunks(id: string, model: string, content: string, usage: JsonObject): AsyncGenerator<string> {
   const head = { id, object: 'chat.completion.chunk', created: unixNow(), model };
-  yield `data: ${dumps({ ...head, choices: [{ index: 0, delta: { role: 'assistant', content }, finish_reason: null }] })}\n\n`;
-  yield `data: ${dumps({ ...head, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }], usage })}\n\n`;
+  yield `data: ${pythonJsonDumps({ ...head, choices: [{ index: 0, delta: { role: 'assistant', content }, finish_reason: null }] })}\n\n`;
+  yield `data: ${pythonJsonDumps({ ...head, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }], usage })}\n\n`;
   yield 'data: [DONE]\n\n';
 }
 
@@ -58,7 +58,7 @@ function errorCompletion(failure: Failure, headline: string, details: readonly s
 }
 
 /** Returns the response for a rotation whose providers were all disabled, so that none was called. */
-export function noneAvailable(failure: Failure, skipped: readonly string[]): ChatResult {
+export function noProviderAvailableResponse(failure: Failure, skipped: readonly string[]): ChatResult {
   const { node, rotationId, rotation } = failure;
   const details = [
     `No models available in rotation '${rotationId}'. Details:`,
@@ -73,14 +73,14 @@ export function noneAvailable(failure: Failure, skipped: readonly string[]): Cha
 export const maxAttempts = 5;
 
 /** Returns the response for a rotation in which every attempt failed. */
-export function allFailed(failure: Failure, tried: readonly string[], lastError: string | null): ChatResult {
+export function allAttemptsFailedResponse(failure: Failure, tried: readonly string[], lastError: string | null): ChatResult {
   const { node, rotationId, rotation } = failure;
   const headline = `All providers in rotation '${rotationId}' failed after ${maxAttempts} attempts.`;
   const details = [
     `${headline} Details:`,
     '',
     '**Attempted models:**',
-    repr(tried),
+    pythonRepr(tried),
     '',
     '**Last error:**',
     lastError ?? 'None',

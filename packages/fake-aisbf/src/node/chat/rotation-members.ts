@@ -1,7 +1,7 @@
 import type { ProviderConfig, RotationConfig } from '../config.js';
 import type { FakeNode } from '../node.js';
 import { buildProvider } from '../provider-handler.js';
-import { disabledByCache } from '../provider-state.js';
+import { isDisabledInSharedCache } from '../provider-state.js';
 
 /** A model that a rotation (a list of providers with failover) can send a chat to. */
 export interface Candidate {
@@ -27,7 +27,7 @@ export async function availableMembers(
   for (const member of rotation.providers) {
     const id = member.provider_id;
     const config = owner.providers.get(id);
-    if (config === undefined || (await disabledByCache(node.cache, node.database, owner.ownerId, id))) {
+    if (config === undefined || (await isDisabledInSharedCache(node.cache, node.database, owner.ownerId, id))) {
       skipped.push(id);
       continue;
     }

@@ -2,15 +2,15 @@ import type { RotationConfig } from '../config.js';
 import { messageOf } from '../http-error.js';
 import type { FakeNode } from '../node.js';
 import { buildProvider, type ProviderHandler } from '../provider-handler.js';
-import { dumps } from '../python.js';
+import { pythonJsonDumps } from '../python.js';
 import { isNonRetryable } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
-import { withContext } from './direct.js';
-import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withNotice } from './failover.js';
-import { allFailed, maxAttempts, noneAvailable } from './rotation-errors.js';
+import { withPromptSize } from './direct.js';
+import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withFailoverNotice } from './failover.js';
+import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } from './rotation-errors.js';
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
-import { recordEstimate, recordResponse } from './usage.js';
+import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 
 // A rotation is a list of providers with failover. This file handles its chats as real AISBF does.
 // A completion of the kind `dict` was built by AISBF itself, and one of the kind `object` comes from a provider's SDK.
@@ -53,15 +53,15 @@ async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   const { chat, candidate, provider, notice } = attempt;
   const { node, request } = chat;
   const response = await provider.chat({ ...request, model: candidate.model });
-  const body = response.kind === 'dict' ? withContext(response.body, request) : response.body;
+  const body = response.kind === 'dict' ? withPromptSize(response.body, request) : response.body;
   await provider.state.recordSuccess();
   await writeCached(node, request, NO_ENDPOINT, body);
   if (response.kind === 'object') return { kind: 'object', body };
-  const bodyForClient = notice ? withNotice(body, notice) : body;
+  const bodyForClient = notice ? withFailoverNotice(body, notice) : body;
   // Real AISBF adds the notice to the very object that its memory cache holds, so later hits include the notice. Redis hits do not.
   if (notice && node.responses.backend === 'memory') await writeCached(node, request, NO_ENDPOINT, bodyForClient);
   // Only completions that AISBF builds itself (`dict`) get a usage row here.
-  await recordResponse(node, usageDetailsOf(attempt), { kind: 'dict', body });
+  await recordResponseUsage(node, usageDetailsOf(attempt), { kind: 'dict', body });
   return { kind: 'dict', body: bodyForClient };
 }
 
@@ -71,11 +71,11 @@ async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, rest: 
     if (notice) yield noticeChunk(notice, candidate);
     for (let next = first; !next.done; next = await rest.next()) yield next.value;
     await provider.state.recordSuccess();
-    await recordEstimate(chat.node, usageDetailsOf(attempt), NO_ERROR);
+    await recordEstimatedUsage(chat.node, usageDetailsOf(attempt), NO_ERROR);
   } catch (error) {
     await provider.state.recordFailure();
-    await recordEstimate(chat.node, usageDetailsOf(attempt), error instanceof Error ? error.name : 'Exception');
-    yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
+    await recordEstimatedUsage(chat.node, usageDetailsOf(attempt), error instanceof Error ? error.name : 'Exception');
+    yield `data: ${pythonJsonDumps({ error: messageOf(error) })}\n\n`;
   }
 }
 
@@ -96,7 +96,7 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
   const roundRobinKey = `${chat.rotationId}:${owner.ownerId ?? ''}`;
   const ordered = orderByPriority(node, roundRobinKey, candidates);
   const preferred = ordered[0];
-  if (preferred === undefined) return noneAvailable(failure, skipped);
+  if (preferred === undefined) return noProviderAvailableResponse(failure, skipped);
   const givenUp: Candidate[] = [];
   const tries = new Map<Candidate, number>();
   let lastError: string | null = null;
@@ -120,8 +120,8 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
     }
   }
   const execution = { caller: chat.caller, providerId: 'rotation', model: chat.rotationId, messages: request.messages, startedAt };
-  await recordEstimate(node, { ...execution, rotationId: chat.rotationId, kind: 'selector' }, 'RotationFailure');
-  return allFailed(
+  await recordEstimatedUsage(node, { ...execution, rotationId: chat.rotationId, kind: 'selector' }, 'RotationFailure');
+  return allAttemptsFailedResponse(
     failure,
     givenUp.map((candidate) => candidate.model),
     lastError,

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AutoselectConfig, RotationConfig } from '../config.js';
-import { isList, isObject, type Json, member, textOf } from '../json.js';
+import { isList, isObject, type Json, jsonProperty, stringOrEmpty } from '../json.js';
 import type { FakeNode } from '../node.js';
-import { repr } from '../python.js';
+import { pythonRepr } from '../python.js';
 import type { ChatRequest, ChatResult } from './chat-types.js';
 import { directChat } from './direct.js';
 import { rotationChat } from './rotation.js';
@@ -34,17 +34,17 @@ function systemPrompt(home: string): string {
 }
 
 function partText(part: Json): string {
-  return isObject(part) ? textOf(part['text']) : String(part);
+  return isObject(part) ? stringOrEmpty(part['text']) : String(part);
 }
 
 function contentText(content: Json | undefined): string {
   if (isList(content)) return content.map(partText).join(' ');
-  return typeof content === 'string' ? content : repr(content);
+  return typeof content === 'string' ? content : pythonRepr(content);
 }
 
 function messageText(message: Json): string {
-  const role = textOf(member(message, 'role')) || 'user';
-  const text = contentText(member(message, 'content')).trim();
+  const role = stringOrEmpty(jsonProperty(message, 'role')) || 'user';
+  const text = contentText(jsonProperty(message, 'content')).trim();
   const shortened = text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}...[truncated]` : text;
   return `${role}: ${shortened}`;
 }
@@ -114,7 +114,7 @@ async function select(
     if (result?.kind !== 'dict') return undefined;
     const choices = result.body['choices'];
     const firstChoice = isList(choices) ? choices[0] : undefined;
-    const content = textOf(member(member(firstChoice, 'message'), 'content'));
+    const content = stringOrEmpty(jsonProperty(jsonProperty(firstChoice, 'message'), 'content'));
     return /<aisbf_model_autoselection>(.*?)<\/aisbf_model_autoselection>/s.exec(content)?.[1]?.trim();
   } catch (error) {
     node.log(`Selection failed: ${error instanceof Error ? error.message : String(error)}`);
@@ -125,7 +125,7 @@ async function select(
 const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
 
 /** Lets an autoselect's selection model choose a rotation for the request, and caches the choice for an hour. Undefined if it chose none. */
-export async function selectionFor(
+export async function selectRotation(
   node: FakeNode,
   owner: AutoselectOwner,
   autoselect: AutoselectConfig,

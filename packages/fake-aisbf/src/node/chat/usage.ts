@@ -1,5 +1,5 @@
 import type { UsageRow } from '../database.js';
-import { type Json, member, numberOf } from '../json.js';
+import { type Json, jsonProperty, numberOrZero } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { type Caller, type ChatResponse, estimateTokens } from './chat-types.js';
 
@@ -49,18 +49,18 @@ async function record(node: FakeNode, usage: UsageRow): Promise<void> {
 }
 
 /** Stores the token usage of a completed chat, using the provider's count if there is one. */
-export function recordResponse(node: FakeNode, execution: Execution, result: ChatResponse): Promise<void> {
+export function recordResponseUsage(node: FakeNode, execution: Execution, result: ChatResponse): Promise<void> {
   const usage = result.body['usage'];
-  const prompt = numberOf(member(usage, 'prompt_tokens'));
-  const completion = numberOf(member(usage, 'completion_tokens'));
-  const total = numberOf(member(usage, 'total_tokens'));
+  const prompt = numberOrZero(jsonProperty(usage, 'prompt_tokens'));
+  const completion = numberOrZero(jsonProperty(usage, 'completion_tokens'));
+  const total = numberOrZero(jsonProperty(usage, 'total_tokens'));
   const tokens = total || estimateTokens(execution.messages) + ESTIMATED_COMPLETION_TOKENS;
   const errorType = null;
   return record(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, errorType));
 }
 
 /** Stores the usage of a stream or a failed chat, estimated from the prompt alone. */
-export function recordEstimate(node: FakeNode, execution: Execution, errorType: string | null): Promise<void> {
+export function recordEstimatedUsage(node: FakeNode, execution: Execution, errorType: string | null): Promise<void> {
   const tokens = estimateTokens(execution.messages);
   return record(node, toUsageRow(execution, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));
 }

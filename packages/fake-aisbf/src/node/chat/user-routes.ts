@@ -5,7 +5,7 @@ import { autoselectChat } from './autoselect.js';
 import { readCached } from './cached.js';
 import type { ChatResult } from './chat-types.js';
 import { directChat, directStream } from './direct.js';
-import { globalAutoselect, globalProvider, globalRotation, keysText, type RouteCall } from './global-routes.js';
+import { globalAutoselectChat, globalProviderChat, globalRotationChat, keysAsPythonList, type RouteCall } from './global-routes.js';
 import { rotationChat } from './rotation.js';
 
 // These handlers serve chats below `/api/u/{username}`: the user's routes from the database and, for admins, the global routes.
@@ -24,7 +24,7 @@ async function userProviderChat(call: RouteCall, id: string): Promise<ChatResult
   const { node, request, caller } = call;
   const ownerId = caller.userId;
   const providers = ownerId === null ? new Map() : await node.users.providers(ownerId);
-  if (!providers.has(id)) throw new HttpError(400, `User provider '${id}' not found. Available: ${keysText(providers)}`);
+  if (!providers.has(id)) throw new HttpError(400, `User provider '${id}' not found. Available: ${keysAsPythonList(providers)}`);
   // The client cannot name a model, so the release sends the provider's id as the model.
   const chat = { node, providerId: id, ownerId, cachedConfig: providers.get(id), request: { ...request, model: id }, caller };
   return request.stream ? directStream(chat) : directChat(chat);
@@ -36,8 +36,8 @@ async function userRotationChat(call: RouteCall, id: string): Promise<ChatResult
   const userId = caller.userId;
   const rotations = userId === null ? node.config.rotations : await node.users.rotations(userId);
   const rotation = rotations.get(id);
-  if (rotation === undefined) throw new HttpError(400, `User rotation '${id}' not found. Available: ${keysText(rotations)}`);
-  if (userId === null) return globalRotation(call, id);
+  if (rotation === undefined) throw new HttpError(400, `User rotation '${id}' not found. Available: ${keysAsPythonList(rotations)}`);
+  if (userId === null) return globalRotationChat(call, id);
   const request = { ...call.request, model: id };
   if (node.quirks.has('user-rotation-fails')) {
     // The release reads the cache before it hits this bug, and the cache key does not include the user.
@@ -61,7 +61,7 @@ async function userAutoselectChat({ node, request, caller }: RouteCall, id: stri
   const autoselects = userId === null ? new Map() : await node.users.autoselects(userId);
   const autoselect = autoselects.get(id);
   if (autoselect === undefined || userId === null) {
-    throw new HttpError(400, `User autoselect '${id}' not found. Available: ${keysText(autoselects)}`);
+    throw new HttpError(400, `User autoselect '${id}' not found. Available: ${keysAsPythonList(autoselects)}`);
   }
   const owner = { ownerId: userId, providers: await node.users.providers(userId), rotations: await node.users.rotations(userId) };
   return autoselectChat({ node, autoselectId: id, autoselect, owner, request: { ...request, model: id }, caller });
@@ -85,8 +85,8 @@ export async function userChat(call: RouteCall, session: Session, username: stri
   if (kind === 'user-rotation') return userRotationChat(call, rest);
   if (kind === 'user-provider') return userProviderChat(call, rest);
   if (!session.isAdmin) throw new HttpError(400, notForUsers);
-  if (kind === 'autoselect') return globalAutoselect(call, rest);
-  if (kind === 'rotation') return globalRotation(call, rest);
+  if (kind === 'autoselect') return globalAutoselectChat(call, rest);
+  if (kind === 'rotation') return globalRotationChat(call, rest);
   if (!node.config.providers.has(kind)) throw new HttpError(400, notForUsers);
-  return globalProvider(call, kind, rest);
+  return globalProviderChat(call, kind, rest);
 }

@@ -1,8 +1,8 @@
 import { STATUS_CODES } from 'node:http';
 import { type ChatRequest, type ChatResponse, unixNow } from '../chat/chat-types.js';
 import { messageOf } from '../http-error.js';
-import { isObject, type JsonObject, member, numberOf, textOf } from '../json.js';
-import { dumps, repr } from '../python.js';
+import { isObject, type JsonObject, jsonProperty, numberOrZero, stringOrEmpty } from '../json.js';
+import { pythonJsonDumps, pythonRepr } from '../python.js';
 import { jsonErrorText } from '../python-json.js';
 import type { UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
@@ -37,8 +37,8 @@ async function checkConnection({ node, id, config }: ProviderCallContext): Promi
 const promptOf = (request: ChatRequest): string =>
   request.messages
     .map((message) => {
-      const content = member(message, 'content');
-      return `${textOf(member(message, 'role'))}: ${typeof content === 'string' ? content : repr(content)}`;
+      const content = jsonProperty(message, 'content');
+      return `${stringOrEmpty(jsonProperty(message, 'role'))}: ${typeof content === 'string' ? content : pythonRepr(content)}`;
     })
     .join('\n\n');
 
@@ -102,8 +102,8 @@ export function ollamaChat(parts: ProviderCallContext, request: ChatRequest): Pr
     if (response.status >= 400) throw statusError(response.status, call.url);
     const generated = parseGenerateResponse(response.text);
     await parts.state.recordSuccess();
-    const promptTokens = numberOf(generated['prompt_eval_count']);
-    const completionTokens = numberOf(generated['eval_count']);
+    const promptTokens = numberOrZero(generated['prompt_eval_count']);
+    const completionTokens = numberOrZero(generated['eval_count']);
     const body = {
       id: `ollama-${request.model}-${unixNow()}`,
       object: 'chat.completion',
@@ -136,11 +136,11 @@ export async function* ollamaStream(parts: ProviderCallContext, request: ChatReq
     model: `${parts.id}/${request.model}`,
   };
   const chunk = (delta: JsonObject, finish: string | null): string =>
-    `data: ${dumps({ ...commonFields, choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`;
+    `data: ${pythonJsonDumps({ ...commonFields, choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`;
   for (const line of (await response.body.text()).split('\n')) {
     const piece = parseObject(line);
     if (!piece) continue;
-    const text = textOf(piece['response']);
+    const text = stringOrEmpty(piece['response']);
     if (text !== '') yield chunk({ role: 'assistant', content: text }, null);
     if (piece['done'] === true) yield chunk({}, 'stop');
   }

@@ -33,7 +33,7 @@ function serialiseChoice(value: Json): Json {
 }
 
 /** Returns the completion as the SDK serialises it. */
-export function sdkDump(completion: JsonObject): JsonObject {
+export function serialiseLikeSdk(completion: JsonObject): JsonObject {
   const { choices } = completion;
   return withNullDefaults(completionFields, {
     ...completion,

@@ -1,11 +1,11 @@
 import type { ChatRequest, ChatResponse } from '../chat/chat-types.js';
-import { isObject, type Json, type JsonObject, member, textOf } from '../json.js';
-import { dumps } from '../python.js';
+import { isObject, type Json, type JsonObject, jsonProperty, stringOrEmpty } from '../json.js';
+import { pythonJsonDumps } from '../python.js';
 import { jsonErrorText } from '../python-json.js';
 import type { UpstreamCall, UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
 import type { ProviderCallContext } from './call-context.js';
-import { sdkDump } from './sdk-dump.js';
+import { serialiseLikeSdk } from './sdk-dump.js';
 
 // This file imitates how a real AISBF node calls providers through the OpenAI SDK. That applies to the provider types kilo, openai and coderai.
 
@@ -45,7 +45,7 @@ function tryParseJson(text: string): Json | undefined {
 /** Returns the message from a provider's error body, or '' if it has none. */
 function errorMessage(text: string): string {
   const body = tryParseJson(text);
-  return textOf(member(member(body, 'error') ?? body, 'message'));
+  return stringOrEmpty(jsonProperty(jsonProperty(body, 'error') ?? body, 'message'));
 }
 
 const isRetried = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
@@ -97,7 +97,7 @@ export function sdkChat(parts: ProviderCallContext, request: ChatRequest): Promi
     const completion = tryParseJson(response.text);
     if (!isObject(completion)) throw new UpstreamError(jsonErrorText(response.text));
     await parts.state.recordSuccess();
-    return { kind: 'object', body: sdkDump(completion) };
+    return { kind: 'object', body: serialiseLikeSdk(completion) };
   });
 }
 
@@ -105,8 +105,8 @@ export function sdkChat(parts: ProviderCallContext, request: ChatRequest): Promi
 function streamErrorMessage(text: string): string {
   const body = tryParseJson(text);
   if (body === undefined) return text;
-  const error = member(body, 'error');
-  const message = textOf(isObject(error) ? error['message'] : error);
+  const error = jsonProperty(body, 'error');
+  const message = stringOrEmpty(isObject(error) ? error['message'] : error);
   return message || 'Unknown error';
 }
 
@@ -141,7 +141,7 @@ export async function* sdkStream(parts: ProviderCallContext, request: ChatReques
     const chunk = tryParseJson(data);
     if (!isObject(chunk)) continue;
     if (dropsEnding && hasFinishReason(chunk)) continue;
-    yield `data: ${dumps(chunk, { ensureAscii: false })}\n\n`;
+    yield `data: ${pythonJsonDumps(chunk, { ensureAscii: false })}\n\n`;
   }
   await parts.state.recordSuccess();
 }

@@ -1,5 +1,5 @@
 import type { Topic } from '../recording.js';
-import { chat, get, method } from '../rows.js';
+import { chat, get, requestWithMethod } from '../rows.js';
 
 // These topics list the requests with which a real node's authentication is recorded. Each row gives an id, a path or model, and the
 // name of the token to send. Without that name, the row sends the global token.
@@ -24,11 +24,11 @@ export const auth: Topic = {
     get('health-admin-user', '/health', 'user-admin'),
     get('health-lower-case-scheme', '/health', 'global-lower-case-scheme'),
     get('health-x-api-key', '/health', 'global-as-x-api-key'),
-    method('health-head', 'HEAD', '/health'),
-    method('health-options', 'OPTIONS', '/health'),
-    method('health-head-no-token', 'HEAD', '/health', 'none'),
-    method('health-options-no-token', 'OPTIONS', '/health', 'none'),
-    method('health-post', 'POST', '/health'),
+    requestWithMethod('health-head', 'HEAD', '/health'),
+    requestWithMethod('health-options', 'OPTIONS', '/health'),
+    requestWithMethod('health-head-no-token', 'HEAD', '/health', 'none'),
+    requestWithMethod('health-options-no-token', 'OPTIONS', '/health', 'none'),
+    requestWithMethod('health-post', 'POST', '/health'),
     get('version', '/version'),
     get('version-api', '/api/version'),
     get('version-v1', '/v1/version'),
@@ -38,9 +38,9 @@ export const auth: Topic = {
     get('root-wrong-token', '/', 'wrong'),
     get('unknown-path', '/no/such/path'),
     get('unknown-path-no-token', '/no/such/path', 'none'),
-    method('v1-chat-does-not-exist', 'POST', '/v1/chat/completions'),
-    method('chat-without-provider-does-not-exist', 'POST', '/chat/completions'),
-    method('api-providers-get', 'GET', '/api/providers'),
+    requestWithMethod('v1-chat-does-not-exist', 'POST', '/v1/chat/completions'),
+    requestWithMethod('chat-without-provider-does-not-exist', 'POST', '/chat/completions'),
+    requestWithMethod('api-providers-get', 'GET', '/api/providers'),
     get('models-user', '/v1/models', 'user'),
     get('models-no-token', '/v1/models', 'none'),
     get('providers-no-token', '/api/v1/providers', 'none'),

@@ -70,7 +70,7 @@ async function sendEndMarker(endpoint: Endpoint, key: string): Promise<void> {
 const WRITE_COMMANDS = ['SET', 'SETEX', 'PSETEX', 'SETNX'];
 
 /** Returns the response-cache keys that one host wrote. AISBF's keys for cached responses contain `endpoint:`. */
-export function responsesWritten(commands: readonly RedisCommand[], host: string): readonly string[] {
+export function responseKeysWrittenByHost(commands: readonly RedisCommand[], host: string): readonly string[] {
   const writes = commands.filter((entry) => entry.host === host && WRITE_COMMANDS.includes(entry.command));
   return writes.map(({ key }) => key).filter((key) => key.includes('endpoint:'));
 }

@@ -1,12 +1,12 @@
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 import { sendUniqueChat } from './chat.js';
-import { responsesWritten, watchRedis } from './redis-monitor.js';
+import { responseKeysWrittenByHost, watchRedis } from './redis-monitor.js';
 
 /** Sends a new chat to a node, and returns the response-cache keys that it writes to the shared Redis. */
 export async function keysWrittenBy(lab: Lab, node: LabNode): Promise<readonly string[]> {
   const commands = await watchRedis(lab.redis.endpoint, () => sendUniqueChat(lab, node));
-  return responsesWritten(commands, node.spec.host);
+  return responseKeysWrittenByHost(commands, node.spec.host);
 }
 
 /** Formats keys for a message. */

@@ -13,8 +13,8 @@ const EXIT_INCONCLUSIVE = 2;
  * - `missed`: the fault or a required warning was not reported correctly.
  * - `not-run`: the lab failed, which never counts as a pass.
  */
-export const RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run'] as const;
-export type VariationResult = (typeof RESULTS)[number];
+export const VARIATION_RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run'] as const;
+export type VariationResult = (typeof VARIATION_RESULTS)[number];
 
 /**
  * Scores the diagnosis of a variation. A variation may name a warning that must be reported, or one that is allowed.

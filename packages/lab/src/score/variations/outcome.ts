@@ -1,9 +1,9 @@
 import type { Document } from 'aisbf-check';
-import type { Drawn } from '../../faults/ranges.js';
+import type { DrawnParameters } from '../../faults/ranges.js';
 import type { Expected } from '../../lab.js';
 import { drawVariationValues } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
-import { judgeVariation, RESULTS, type VariationResult } from './judge-variation.js';
+import { judgeVariation, VARIATION_RESULTS, type VariationResult } from './judge-variation.js';
 import { type VariationCase, variationCaseName } from './plan.js';
 
 /** The exit code of a diagnosis that reached no conclusion. */
@@ -13,13 +13,13 @@ const EXIT_INCONCLUSIVE = 2;
 export interface VariationOutcome extends VariationCase {
   readonly result: VariationResult;
   /** The random values of the variation's numeric parameters. */
-  readonly drawn: Drawn;
+  readonly drawn: DrawnParameters;
   /** The diagnosis's exit code and findings as text, or the error if there was no diagnosis. */
   readonly said: readonly string[];
 }
 
 /** Scores a diagnosis (`document`). `fault` is the finding that the injected fault should cause, if there is a fault. */
-export function outcomeOf(variationCase: VariationCase, document: Document, fault: Expected | undefined): VariationOutcome {
+export function scoreVariationDiagnosis(variationCase: VariationCase, document: Document, fault: Expected | undefined): VariationOutcome {
   const variation = findVariation(variationCase.variation);
   const summary = [
     `exit code ${document.exitCode}`,
@@ -35,7 +35,7 @@ export function outcomeOf(variationCase: VariationCase, document: Document, faul
 }
 
 /** Returns the outcome of a case whose lab failed. */
-export const notRun = (variationCase: VariationCase, error: unknown): VariationOutcome => ({
+export const notRunVariationOutcome = (variationCase: VariationCase, error: unknown): VariationOutcome => ({
   ...variationCase,
   result: 'not-run',
   drawn: {},
@@ -52,7 +52,7 @@ export function outcomeText(outcome: VariationOutcome): string {
 
 const countResults = (outcomes: readonly VariationOutcome[]): Readonly<Record<string, number>> => ({
   cases: outcomes.length,
-  ...Object.fromEntries(RESULTS.map((result) => [result, outcomes.filter((one) => one.result === result).length])),
+  ...Object.fromEntries(VARIATION_RESULTS.map((result) => [result, outcomes.filter((one) => one.result === result).length])),
 });
 
 /** Counts the results, separately for variations `alone` and for `pairs` of a variation and a fault. */

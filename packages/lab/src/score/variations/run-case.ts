@@ -6,9 +6,9 @@ import type { Lab } from '../../lab.js';
 import { startLab } from '../../start-lab.js';
 import { applyVariation } from '../../variations/apply-variation.js';
 import { findVariation } from '../../variations/registry.js';
-import { checkLab } from '../diagnose-lab.js';
+import { runChecksOnLab } from '../diagnose-lab.js';
 import type { ReusableLab } from '../reusable-lab.js';
-import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
+import { notRunVariationOutcome, scoreVariationDiagnosis, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 import type { StoredCases } from './stored-cases.js';
 
@@ -38,9 +38,9 @@ function targetedFaultOf(lab: Lab, { fault }: VariationCase) {
 function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {
   const fault = targetedFaultOf(lab, variationCase);
   const runAndJudge = async () => {
-    const result = await retryWhileBusy(async () => checkLab(lab, { record: await storedCases?.begin(variationCase) }));
+    const result = await retryWhileBusy(async () => runChecksOnLab(lab, { record: await storedCases?.begin(variationCase) }));
     await storedCases?.finish(variationCase, fault?.expected);
-    return outcomeOf(variationCase, result.document, fault?.expected);
+    return scoreVariationDiagnosis(variationCase, result.document, fault?.expected);
   };
   // A variation can look like the fault, so `withFaults` must not verify that the fault is absent before and after.
   return withFaults(fault === undefined ? [] : [fault], runAndJudge, { provesAbsence: false });
@@ -66,6 +66,6 @@ export async function runCase(
     return outcome;
   } catch (error) {
     await reusableLab.drop();
-    return notRun(variationCase, error);
+    return notRunVariationOutcome(variationCase, error);
   }
 }

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { LabUsageError } from '../../errors.js';
 import type { Expected } from '../../lab.js';
 import { storedFaultSchema } from '../stored-faults.js';
-import { outcomeOf, type VariationOutcome } from './outcome.js';
+import { scoreVariationDiagnosis, type VariationOutcome } from './outcome.js';
 import { type VariationCase, type VariationPlan, variationCaseName } from './plan.js';
 
 const planSchema = z.object({
@@ -75,7 +75,7 @@ export class StoredCases {
     if (faults === undefined || !existsSync(record)) return undefined;
     // The run is evaluated as of the time at which it was recorded.
     const { document: diagnosis } = assessOnItsDay(await readRecord(record), allChecks);
-    return outcomeOf(variationCase, diagnosis, faults[0]?.expected);
+    return scoreVariationDiagnosis(variationCase, diagnosis, faults[0]?.expected);
   }
 
   #file(variationCase: VariationCase, suffix: string): string {

@@ -1,6 +1,6 @@
 import { LOOPBACK } from 'fake-aisbf/net';
 import { mysqlAccountsUsedBy } from '../../faults/observe/database.js';
-import { READER, WRITER } from '../../files/secrets.js';
+import { READ_ONLY_MYSQL_ACCOUNT, WRITING_MYSQL_ACCOUNT } from '../../files/secrets.js';
 import { changeDatabase, declareNodes } from '../changes.js';
 import { GALERA_LIBRARY } from '../programs.js';
 import { databaseConfirms } from '../proofs/stores.js';
@@ -104,7 +104,10 @@ export const databases: VariationGroup = {
       title: "sessions of the cluster file's own accounts begin with `autocommit` off",
       excludes: ['mysql-slow'],
       // `init_connect` runs for each new session. The expression is 0 only for the two accounts of the cluster file.
-      apply: (context) => setGlobal(context, { init_connect: `'SET autocommit = USER() NOT RLIKE ''^(${READER}|${WRITER})@'''` }),
+      apply: (context) =>
+        setGlobal(context, {
+          init_connect: `'SET autocommit = USER() NOT RLIKE ''^(${READ_ONLY_MYSQL_ACCOUNT}|${WRITING_MYSQL_ACCOUNT})@'''`,
+        }),
       proof: databaseConfirms("@@init_connect LIKE '%autocommit%'"),
     },
     {

@@ -2,7 +2,7 @@ import { ENTRY_PROXY_FAULTS } from '../fault-families.js';
 import { entryResponds } from '../proofs/responses.js';
 import { servesWithoutOwnBalancer } from '../proofs/upstreams.js';
 import { APACHE_EXAMPLE, apache } from '../proxies/apache.js';
-import { behindBalancer } from '../proxies/behind-balancer.js';
+import { defineBalancerVariation } from '../proxies/behind-balancer.js';
 import { CADDY_EXAMPLE, caddy } from '../proxies/caddy.js';
 import { HAPROXY_EXAMPLE, haproxy } from '../proxies/haproxy.js';
 import { nginx, PROXY_PASS } from '../proxies/nginx.js';
@@ -33,7 +33,7 @@ const HAPROXY_EDGE_CONFIG = haproxy({
 export const documentedExamples: VariationGroup = {
   title: "Further examples of the balancers' documentation",
   variations: [
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'haproxy-edge',
       title: 'HAProxy at the edge, without TLS: cache, compression, cookies, health checks, nodes at random',
       source: HAPROXY_EXAMPLE,
@@ -41,7 +41,7 @@ export const documentedExamples: VariationGroup = {
       config: () => HAPROXY_EDGE_CONFIG,
       proof: entryResponds({ path: '/', status: 200, contains: 'set-cookie: node=' }),
     }),
-    behindBalancer('apache', {
+    defineBalancerVariation('apache', {
       id: 'apache-by-traffic',
       title: 'Apache balances bytes, not requests, and gives the last node three times as many',
       source: APACHE_EXAMPLE,
@@ -53,7 +53,7 @@ export const documentedExamples: VariationGroup = {
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
     }),
-    behindBalancer('caddy', {
+    defineBalancerVariation('caddy', {
       id: 'caddy-api-matcher',
       title: 'Caddy passes on `/api/*` with affinity by a header, and returns an empty 200 for every other path',
       source: CADDY_EXAMPLE,
@@ -62,7 +62,7 @@ export const documentedExamples: VariationGroup = {
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'content-length: 0' }),
     }),
-    behindBalancer('varnish', {
+    defineBalancerVariation('varnish', {
       id: 'varnish-probes',
       title: 'Varnish probes `/` of each node',
       source: VARNISH_EXAMPLE,
@@ -70,14 +70,14 @@ export const documentedExamples: VariationGroup = {
       config: () => varnish({ backend: '.probe = { .url = "/"; .timeout = 1s; .interval = 5s; .window = 5; .threshold = 3; }' }),
       proof: entryResponds({ path: '/', status: 200, contains: 'x-varnish' }),
     }),
-    behindBalancer('traefik', {
+    defineBalancerVariation('traefik', {
       id: 'traefik-health-checks',
       title: "Traefik checks `/` of each node and does not pass the client's `Host` on",
       source: TRAEFIK_EXAMPLE,
       config: () => traefik({ loadBalancer: { passHostHeader: false, healthCheck: { path: '/', interval: '10s', timeout: '3s' } } }),
       proof: servesWithoutOwnBalancer,
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'nginx-auth-request',
       title: 'nginx checks each token by a subrequest, and rejects all that it does not know',
       source: 'https://nginx.org/en/docs/http/ngx_http_auth_request_module.html',

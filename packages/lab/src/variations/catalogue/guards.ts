@@ -1,6 +1,6 @@
 import { ENTRY_PROXY_FAULTS } from '../fault-families.js';
 import { entryResponds, rejectsBeyondLimit } from '../proofs/responses.js';
-import { behindBalancer } from '../proxies/behind-balancer.js';
+import { defineBalancerVariation } from '../proxies/behind-balancer.js';
 import { haproxy } from '../proxies/haproxy.js';
 import { nginx, PROXY_PASS } from '../proxies/nginx.js';
 import { traefik } from '../proxies/traefik.js';
@@ -38,26 +38,26 @@ const nginxWithRateLimit = (limit: number, extraDirectives = '') =>
 export const guards: VariationGroup = {
   title: 'Guards that let applications pass',
   variations: [
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'user-agent-allowlist',
       title: 'a firewall admits only browsers and the client libraries of AI providers',
       config: () => nginx({ server: 'if ($http_user_agent !~* "openai|anthropic|mozilla") { return 403; }' }),
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', headers: { 'user-agent': 'script' }, status: 403 }),
     }),
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'user-agent-blocklist',
       title: 'a firewall rejects user agents that look like a bot, a check or a scanner',
       config: () => haproxy({ frontend: ['http-request deny if { req.fhdr(user-agent) -m sub -i bot check scan curl }'] }),
       proof: entryResponds({ path: '/', headers: { 'user-agent': 'link-checker' }, status: 403 }),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'token-required',
       title: 'the gateway itself rejects requests without a token',
       config: () => nginx({ server: 'if ($http_authorization = "") { return 401; }' }),
       proof: entryResponds({ path: '/', withoutToken: true, status: 401 }),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
       id: 'rate-limit-429',
       title: '`limit_req` allows a burst of `limit` requests and half as many a second, then returns 429',
@@ -65,7 +65,7 @@ export const guards: VariationGroup = {
       config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit'), 'limit_req_status 429;'),
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
       id: 'rate-limit-503',
       title: "`limit_req` with nginx's default status, 503",
@@ -73,7 +73,7 @@ export const guards: VariationGroup = {
       config: ({ chosenValue }) => nginxWithRateLimit(chosenValue('limit')),
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
-    behindBalancer('traefik', {
+    defineBalancerVariation('traefik', {
       ...COUNTING_GUARD,
       id: 'rate-limit-retry-after',
       title: 'Traefik limits the rate of each client and sends `Retry-After`',
@@ -82,7 +82,7 @@ export const guards: VariationGroup = {
         traefik({ middlewares: { limit: { rateLimit: { average: Math.round(chosenValue('limit') / 2), burst: chosenValue('limit') } } } }),
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       ...COUNTING_GUARD,
       id: 'password-guessing-guard',
       title: 'HAProxy bans a client that causes more than `limit` client errors in 10 s',
@@ -92,7 +92,7 @@ export const guards: VariationGroup = {
       config: ({ chosenValue }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, chosenValue('limit')) }),
       proof: rejectsBeyondLimit(429, 'wrong tokens', '/health', { token: 'wrong' }),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
       id: 'rate-limit-queues',
       title: '`limit_req` without `nodelay` delays what exceeds `limit` requests a second',
@@ -104,7 +104,7 @@ export const guards: VariationGroup = {
         }),
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       ...COUNTING_GUARD,
       id: 'connection-limit',
       title: '`limit_conn` allows each client `limit` requests at once',
@@ -116,7 +116,7 @@ export const guards: VariationGroup = {
         }),
       proof: rejectsBeyondLimit(503, 'concurrent requests', '/'),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'gateway-validates-bodies',
       title: 'a gateway exposes `/api/` only, and rejects an empty chat itself',
       config: () =>
@@ -127,7 +127,7 @@ export const guards: VariationGroup = {
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 404, contains: 'no such route' }),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'forged-address-rejected',
       title: 'a firewall before `ip_hash` rejects clients that send `X-Forwarded-For`',
       config: () => nginx({ upstream: 'ip_hash;', server: 'if ($http_x_forwarded_for) { return 403; }' }),

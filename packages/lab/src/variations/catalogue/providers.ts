@@ -1,5 +1,5 @@
 import type { Dialect } from 'fake-aisbf/upstreams';
-import { chatHas } from '../proofs/responses.js';
+import { chatResponseMatches } from '../proofs/responses.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
 /** Returns an `apply` hook that makes every fake provider use a response format ("dialect"), as far as its protocol supports it. */
@@ -21,69 +21,69 @@ export const providers: VariationGroup = {
       id: 'reasoning-model',
       title: 'a model spends all its tokens on reasoning: `content: null`, `finish_reason: length`',
       apply: useDialect('reasoning'),
-      proof: chatHas('`reasoning_content`', /"reasoning_content"/),
+      proof: chatResponseMatches('`reasoning_content`', /"reasoning_content"/),
     },
     {
       id: 'hidden-reasoning',
       title: 'models reason without showing it and reach their limit: the text is empty',
       apply: useDialect('empty'),
-      proof: chatHas('an empty `content`', /"content": ?""/),
+      proof: chatResponseMatches('an empty `content`', /"content": ?""/),
     },
     {
       id: 'think-tags',
       title: 'models begin their text with `<think>`, in several scripts',
       apply: useDialect('think-tags'),
-      proof: chatHas('`<think>`', /<think>/, { provider: 'alpha' }),
+      proof: chatResponseMatches('`<think>`', /<think>/, { provider: 'alpha' }),
     },
     {
       id: 'tool-calls',
       title: 'a model calls a tool: `content: null`',
       apply: useDialect('tool-calls'),
-      proof: chatHas('a call of a tool', /"tool_calls": ?\[/),
+      proof: chatResponseMatches('a call of a tool', /"tool_calls": ?\[/),
     },
     {
       id: 'model-refuses',
       title: 'a model declines: `content: null` beside `refusal`',
       apply: useDialect('refusal'),
-      proof: chatHas('a `refusal`', /"refusal": ?"/),
+      proof: chatResponseMatches('a `refusal`', /"refusal": ?"/),
     },
     {
       id: 'no-usage',
       title: 'providers report no usage',
       apply: useDialect('no-usage'),
       masks: ['provider-too-expensive'],
-      proof: chatHas('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),
+      proof: chatResponseMatches('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),
     },
     {
       id: 'fractional-usage',
       title: 'a provider counts fractions of tokens',
       apply: useDialect('fractional-usage'),
-      proof: chatHas('a fraction in `usage`', /"total_tokens": ?\d+\.5/),
+      proof: chatResponseMatches('a fraction in `usage`', /"total_tokens": ?\d+\.5/),
     },
     {
       id: 'azure-chunks',
       title: 'streams begin with a chunk of filter results that has an empty `id` and no choice',
       apply: useDialect('azure'),
-      proof: chatHas('an empty `id`', /"id": ?""/, { stream: true }),
+      proof: chatResponseMatches('an empty `id`', /"id": ?""/, { stream: true }),
     },
     {
       id: 'aggregator',
       title: 'a provider names another model, adds costs and comments, and sends usage in a last chunk without a choice',
       apply: useDialect('aggregator'),
-      proof: chatHas('a chunk without a choice', /"choices": ?\[\]/, { stream: true }),
+      proof: chatResponseMatches('a chunk without a choice', /"choices": ?\[\]/, { stream: true }),
     },
     {
       id: 'constant-id',
       title: 'a local server gives every completion the same `id`',
       apply: useDialect('constant-id'),
-      proof: chatHas('that `id`', /"chatcmpl-local"/),
+      proof: chatResponseMatches('that `id`', /"chatcmpl-local"/),
     },
     {
       id: 'stream-in-one-piece',
       title: 'a provider sends a whole stream at once',
       apply: useDialect('one-piece'),
       masks: ['balancer-buffers-streams', 'node-buffers-streams'],
-      proof: chatHas('all text in one chunk', /hello from beta/, { stream: true }),
+      proof: chatResponseMatches('all text in one chunk', /hello from beta/, { stream: true }),
     },
   ],
 };

@@ -1,11 +1,11 @@
 import { declareNoContract, declareNodes } from '../changes.js';
 import { NODE_ADDRESS_FAULTS } from '../fault-families.js';
 import { entryResponds, nodesRespond } from '../proofs/responses.js';
-import { behindBalancer } from '../proxies/behind-balancer.js';
+import { defineBalancerVariation } from '../proxies/behind-balancer.js';
 import { haproxy } from '../proxies/haproxy.js';
 import { nginx } from '../proxies/nginx.js';
 import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy.js';
-import { authorityFile, nginxWithTls } from '../proxies/tls.js';
+import { caCertificatePath, nginxWithTls } from '../proxies/tls.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster in which a proxy handles some paths itself, so one path's response does not reveal whether the
@@ -72,11 +72,11 @@ export const sidecars: VariationGroup = {
       ranges: { daysLeft: [20, 80] },
       async apply(context) {
         await startSidecars(context, await nginxWithTls(context), 'https');
-        declareNodes(context, () => ({ tls: { ca: authorityFile(context) } }));
+        declareNodes(context, () => ({ tls: { ca: caCertificatePath(context) } }));
       },
       proof: nodesRespond({ path: '/', status: 200, contains: 'x-scheme: https' }),
     },
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'balancer-health',
       title: 'the balancer responds to `/health` itself',
       config: () => haproxy({ frontend: ['monitor-uri /health'] }),

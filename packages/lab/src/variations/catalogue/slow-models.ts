@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../lab.js';
 import { identityOf } from '../../spec/spec.js';
 import { editClusterFile } from '../changes.js';
-import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from '../proofs/application.js';
+import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from '../proofs/application.js';
 import type { Variation, VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
 // Each variation here is a healthy cluster with a model that takes many seconds. The diagnosis must not report an outage. A `proof` checks
@@ -40,9 +40,9 @@ const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id
 const takesAtLeast = (ms: number): VariationProof => ({
   text: `a chat over bob's own provider takes ${ms / 1000} s`,
   async run({ lab }) {
-    const request = { token: lab.token('bob'), json: newChat(`user-provider/${providerOfBob(lab)}`) };
+    const request = { token: lab.token('bob'), json: uniqueChatBody(`user-provider/${providerOfBob(lab)}`) };
     const path = `/api/u/${identityOf(lab.spec, 'bob').username}/chat/completions`;
-    const tookMs = await durationOf(sendAsApplication(entryOf(lab), path, request));
+    const tookMs = await durationOf(sendAsApplication(clusterEntryAddress(lab), path, request));
     return { inForce: tookMs >= ms, seen: `it took ${tookMs} ms` };
   },
 });
@@ -57,13 +57,13 @@ const slowModel = (id: string, seconds: number): Variation => ({
   proof: takesAtLeast(seconds * 1000),
 });
 
-const firstNodeOf = (lab: Lab): Address => lab.internals.cluster.current().nodes[0] ?? entryOf(lab);
+const firstNodeOf = (lab: Lab): Address => lab.internals.cluster.current().nodes[0] ?? clusterEntryAddress(lab);
 
 const blocksItsNode: VariationProof = {
   text: '`GET /` waits while a chat over beta is under way on the same node',
   async run({ lab }) {
     const node = firstNodeOf(lab);
-    const chat = sendAsApplication(node, CHAT_PATH, { token: lab.internals.secrets.own, json: newChat('beta/chat-model') });
+    const chat = sendAsApplication(node, CHAT_PATH, { token: lab.internals.secrets.own, json: uniqueChatBody('beta/chat-model') });
     await Promise.race([chat, sleep(HEAD_START_MS, undefined, { ref: false })]);
     const [waitedMs] = await Promise.all([durationOf(sendAsApplication(node, '/')), chat]);
     return { inForce: waitedMs >= BLOCKING_MS / 2, seen: `GET / waited ${waitedMs} ms` };

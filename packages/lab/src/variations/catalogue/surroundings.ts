@@ -1,7 +1,7 @@
 import { sendUniqueChat } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
-import type { Wire } from '../../net/wire.js';
+import type { TcpFaultProxy } from '../../net/wire.js';
 import { providerOf } from '../../spec/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
@@ -10,7 +10,7 @@ import type { VariationContext, VariationGroup, VariationProof } from '../variat
 // the delay from `ranges`, and the `proof` checks that the delay is active. All results depend on timing (`unsteady`).
 
 /** Adds the chosen `delayMs` to some of the lab's TCP proxies ("wires") until the variation is reverted. */
-function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly Wire[]): void {
+function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly TcpFaultProxy[]): void {
   for (const wire of wires) {
     wire.delay(chosenValue('delayMs'));
     onRevert(() => wire.revert());
@@ -18,7 +18,7 @@ function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly W
 }
 
 /** Returns the wires over which clients and the balancer reach these nodes. */
-const wiresTo = (nodes: readonly LabNode[]): readonly Wire[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
+const wiresTo = (nodes: readonly LabNode[]): readonly TcpFaultProxy[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
 
 /** Timers may fire a little early. */
 const TOLERANCE_MS = 2;

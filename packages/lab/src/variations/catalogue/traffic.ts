@@ -1,8 +1,8 @@
 import { declareNodes, editClusterFile } from '../changes.js';
 import { entryResponds } from '../proofs/responses.js';
-import { oneNodeGetsAllRequests, oneNodeGetsNoRequests, upstreamsGet } from '../proofs/upstreams.js';
+import { oneNodeGetsAllRequests, oneNodeGetsNoRequests, requestSpreadProof } from '../proofs/upstreams.js';
 import { APACHE_EXAMPLE, apache } from '../proxies/apache.js';
-import { behindBalancer } from '../proxies/behind-balancer.js';
+import { defineBalancerVariation } from '../proxies/behind-balancer.js';
 import { caddy } from '../proxies/caddy.js';
 import { HAPROXY_EXAMPLE, haproxy } from '../proxies/haproxy.js';
 import { NGINX_EXAMPLE, nginx, PROXY_PASS } from '../proxies/nginx.js';
@@ -30,7 +30,7 @@ const declareStandby = (context: VariationContext): void =>
 export const traffic: VariationGroup = {
   title: 'Not every node gets traffic',
   variations: [
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
       config: () => nginx({ parameters: forLastUpstream({ last: 'backup' }) }),
@@ -38,7 +38,7 @@ export const traffic: VariationGroup = {
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
-    behindBalancer('apache', {
+    defineBalancerVariation('apache', {
       id: 'declared-standby',
       title: 'the last node is a hot standby, declared with `standby: true`',
       source: APACHE_EXAMPLE,
@@ -46,21 +46,21 @@ export const traffic: VariationGroup = {
       apply: declareStandby,
       proof: oneNodeGetsNoRequests,
     }),
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'blue-green',
       title: 'only the last node is live; the others have weight 0 and are declared as standby',
       config: () => haproxy({ parameters: forLastUpstream({ others: 'weight 0' }) }),
       apply: (context) => declareNodes(context, (node) => ({ standby: node !== context.lab.nodes.at(-1) })),
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('caddy', {
+    defineBalancerVariation('caddy', {
       id: 'active-passive',
       title: 'the first node that is available gets every request',
       config: () => caddy({ proxy: ['lb_policy first', 'fail_duration 10s'] }),
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'canary',
       title: 'the last node gets one request in `oneIn`',
       ranges: { oneIn: [100, 400] },
@@ -72,43 +72,43 @@ export const traffic: VariationGroup = {
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'weighted-nodes',
       title: 'the last node is a larger machine and has a higher weight',
       unsteady: true,
       ranges: { weight: [2, 8] },
       config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),
-      proof: upstreamsGet('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
+      proof: requestSpreadProof('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'ip-hash',
       title: 'each client address always gets the same node',
       source: NGINX_EXAMPLE,
       config: () => nginx({ upstream: 'ip_hash;' }),
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'forwarded-ip-hash',
       title: '`ip_hash` behind a CDN: the address comes from `X-Forwarded-For`',
       unsteady: true,
       config: () => nginx({ upstream: 'ip_hash;', server: 'set_real_ip_from 127.0.0.0/8; real_ip_header X-Forwarded-For;' }),
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'token-hash',
       title: 'each token always gets the same node',
       config: () => nginx({ upstream: 'hash "client $http_authorization" consistent;' }),
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'haproxy-sticky-cookie',
       title: 'HAProxy binds a client to a node with a cookie',
       source: HAPROXY_EXAMPLE,
       config: () => haproxy({ backend: ['cookie SERVERID insert indirect nocache'], parameters: ({ name }) => `cookie ${name}` }),
       proof: entryResponds({ path: '/', status: 200, contains: 'SERVERID=' }),
     }),
-    behindBalancer('apache', {
+    defineBalancerVariation('apache', {
       id: 'apache-sticky-cookie',
       title: 'Apache binds a client to a node with a cookie',
       config: () =>
@@ -118,7 +118,7 @@ export const traffic: VariationGroup = {
         }),
       proof: entryResponds({ path: '/', status: 200, contains: 'ROUTEID=' }),
     }),
-    behindBalancer('traefik', {
+    defineBalancerVariation('traefik', {
       id: 'traefik-sticky-cookie',
       title: 'Traefik binds a client to a node with a cookie',
       source: TRAEFIK_EXAMPLE,
@@ -136,18 +136,18 @@ export const traffic: VariationGroup = {
           nodes: document.nodes.filter(({ id }) => id !== context.lab.nodes.at(-1)?.spec.name),
         })),
       says: 'balancer-uses-unknown-upstream',
-      proof: upstreamsGet(
+      proof: requestSpreadProof(
         'some go to a node that is not declared',
         (counts, lab) => counts.length > lab.internals.cluster.current().nodes.length,
       ),
     },
-    behindBalancer('haproxy', {
+    defineBalancerVariation('haproxy', {
       id: 'pages-from-one-node',
       title: 'only `/api/` is balanced; the first node serves the dashboard and all other paths',
       config: ({ lab }) => haproxy({ backend: [`use-server ${lab.node('aisbf-1').spec.name} unless { path_beg /api/ }`] }),
       proof: oneNodeGetsAllRequests,
     }),
-    behindBalancer('nginx', {
+    defineBalancerVariation('nginx', {
       id: 'cache-per-token',
       title: 'nginx caches responses to `GET` for each token separately',
       config: () =>

@@ -20,7 +20,7 @@ export interface Address {
 }
 
 /** Returns the address at which applications reach the cluster, which is usually the balancer. */
-export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().entry;
+export const clusterEntryAddress = (lab: Lab): Address => lab.internals.cluster.current().entry;
 
 /** Sends a request as an application would, with the User-Agent of OpenAI's client library. */
 export async function sendAsApplication({ url, host, tls }: Address, path: string, options: SendOptions = {}): Promise<Reply> {
@@ -30,7 +30,7 @@ export async function sendAsApplication({ url, host, tls }: Address, path: strin
 }
 
 /** Returns the body of a chat with a unique prompt, which no cache holds. */
-export const newChat = (model: string) => ({ model, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] });
+export const uniqueChatBody = (model: string) => ({ model, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] });
 
 /** Sends a chat over each route through the entry and describes those that fail. A healthy cluster has none. */
 export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
@@ -39,8 +39,8 @@ export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
     const caller = identityOf(lab.spec, identities[0] ?? '');
     const path = caller.username === undefined ? CHAT_PATH : `/api/u/${caller.username}/chat/completions`;
     // The lab writes a model as `rotation:x`, but the API expects `rotation/x`.
-    const request = { token: lab.token(caller.id), json: newChat(model.replace(':', '/')) };
-    const reply = await sendAsApplication(entryOf(lab), path, request);
+    const request = { token: lab.token(caller.id), json: uniqueChatBody(model.replace(':', '/')) };
+    const reply = await sendAsApplication(clusterEntryAddress(lab), path, request);
     if (reply.status !== 200 || !reply.text.includes('"choices"')) failing.push(`${id} gets ${summarizeReply(reply)}`);
   }
   return failing;

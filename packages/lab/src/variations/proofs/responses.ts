@@ -2,7 +2,7 @@ import { summarizeReply } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
 import type { Reply, SendOptions } from '../../send.js';
 import type { VariationProof } from '../variation.js';
-import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from './application.js';
+import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from './application.js';
 
 // A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `text` describes it in the docs. Its `run` returns
 // whether the variation is active (`inForce`) and what was observed (`seen`). The "entry" is the address that applications call.
@@ -46,19 +46,20 @@ function responseProof(where: string, addressesOf: (lab: Lab) => readonly Addres
 }
 
 /** Returns a proof that the cluster's entry responds as described. */
-export const entryResponds = (exchange: Exchange): VariationProof => responseProof('at the entry', (lab) => [entryOf(lab)], exchange);
+export const entryResponds = (exchange: Exchange): VariationProof =>
+  responseProof('at the entry', (lab) => [clusterEntryAddress(lab)], exchange);
 
 /** Returns a proof that every node responds as described. */
 export const nodesRespond = (exchange: Exchange): VariationProof =>
   responseProof('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
 
 /** Returns a proof that the response to a chat through the entry matches `pattern`. `text` describes the pattern for the docs. */
-export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
+export function chatResponseMatches(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
   return {
     text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,
     async run({ lab }) {
-      const json = { ...newChat(`${provider}/chat-model`), stream };
-      const reply = await sendAsApplication(entryOf(lab), CHAT_PATH, { token: labTokenOf(lab), json });
+      const json = { ...uniqueChatBody(`${provider}/chat-model`), stream };
+      const reply = await sendAsApplication(clusterEntryAddress(lab), CHAT_PATH, { token: labTokenOf(lab), json });
       return {
         inForce: reply.status === 200 && pattern.test(reply.text),
         seen: `${reply.status} ${reply.text.slice(0, MAX_QUOTED_CHARACTERS)}`,
@@ -75,7 +76,7 @@ export function rejectsBeyondLimit(status: number, requestName: string, path: st
   return {
     text: `${requestName} beyond the limit get ${status}`,
     async run({ lab, chosenValue }) {
-      const sendOne = () => sendAsApplication(entryOf(lab), path, request);
+      const sendOne = () => sendAsApplication(clusterEntryAddress(lab), path, request);
       const burstSize = 2 * chosenValue('limit') + EXTRA_REQUESTS;
       const burstReplies = await Promise.all(Array.from({ length: burstSize }, sendOne));
       // A limit that counts errors may act only on a request that follows the burst.

@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab.js';
 import type { Reply } from '../../send.js';
 import type { VariationProof } from '../variation.js';
-import { entryOf, sendAsApplication } from './application.js';
+import { clusterEntryAddress, sendAsApplication } from './application.js';
 
 // A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `run` returns whether the variation is active
 // (`inForce`) and what was observed (`seen`). The proofs here send requests to the "entry", the address of the balancer.
@@ -13,7 +13,7 @@ async function sendSeries(lab: Lab): Promise<readonly Reply[]> {
   const labToken = lab.internals.secrets.own;
   const replies: Reply[] = [];
   while (replies.length < REQUESTS_PER_NODE * lab.nodes.length)
-    replies.push(await sendAsApplication(entryOf(lab), '/', { token: labToken }));
+    replies.push(await sendAsApplication(clusterEntryAddress(lab), '/', { token: labToken }));
   return replies;
 }
 
@@ -22,7 +22,7 @@ async function sendSeries(lab: Lab): Promise<readonly Reply[]> {
  * @param text describes the condition for the docs
  * @param holds receives the number of requests of each upstream that got any
  */
-export function upstreamsGet(text: string, holds: (counts: readonly number[], lab: Lab) => boolean): VariationProof {
+export function requestSpreadProof(text: string, holds: (counts: readonly number[], lab: Lab) => boolean): VariationProof {
   return {
     text: `of a series of requests ${text}`,
     async run({ lab }) {
@@ -34,8 +34,8 @@ export function upstreamsGet(text: string, holds: (counts: readonly number[], la
   };
 }
 
-export const oneNodeGetsAllRequests = upstreamsGet('one node gets all', (counts) => counts.length === 1);
-export const oneNodeGetsNoRequests = upstreamsGet('one node gets none', (counts, { nodes }) => counts.length === nodes.length - 1);
+export const oneNodeGetsAllRequests = requestSpreadProof('one node gets all', (counts) => counts.length === 1);
+export const oneNodeGetsNoRequests = requestSpreadProof('one node gets none', (counts, { nodes }) => counts.length === nodes.length - 1);
 
 /** Proves that a real balancer is the entry, by removing all nodes from the lab's own balancer. It suits balancers that add no known header. */
 export const servesWithoutOwnBalancer: VariationProof = {

@@ -23,7 +23,10 @@ interface BalancerVariation extends Omit<Variation, 'needs'> {
  * Defines a variation (a healthy cluster setup) whose entry is a real balancer. Applying it starts the program and points the cluster file
  * at it. The balancer reaches the nodes through the same TCP proxies (`wires`) as the lab's own balancer.
  */
-export function behindBalancer(program: ProgramName, { config, entry, countsRequests, ...variation }: BalancerVariation): Variation {
+export function defineBalancerVariation(
+  program: ProgramName,
+  { config, entry, countsRequests, ...variation }: BalancerVariation,
+): Variation {
   return {
     ...variation,
     needs: [program],

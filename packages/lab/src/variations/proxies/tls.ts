@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeAuthority } from '../../net/certificate.js';
+import { createCertificateAuthority } from '../../net/certificate.js';
 import type { VariationContext } from '../variation.js';
 import { nginx } from './nginx.js';
 import type { ProxyConfig } from './start-proxy.js';
@@ -8,17 +8,17 @@ import type { ProxyConfig } from './start-proxy.js';
 const labFolderOf = ({ lab }: VariationContext): string => lab.internals.warden.dir;
 
 /** Returns the path of the CA certificate that clients must trust. */
-export const authorityFile = (context: VariationContext): string => join(labFolderOf(context), 'company-authority.pem');
+export const caCertificatePath = (context: VariationContext): string => join(labFolderOf(context), 'company-authority.pem');
 
 /**
  * Returns a configuration of nginx that terminates TLS. Its certificate comes from a private CA. The lab chooses the days until it expires
  * from the range `daysLeft` of the variation (the cluster setup under test).
  */
 export async function nginxWithTls(context: VariationContext): Promise<ProxyConfig> {
-  const authority = makeAuthority();
+  const authority = createCertificateAuthority();
   const { cert, key } = authority.issue('aisbf', context.chosenValue('daysLeft'));
   const file = join(labFolderOf(context), 'company-server.pem');
-  await writeFile(authorityFile(context), authority.cert);
+  await writeFile(caCertificatePath(context), authority.cert);
   await writeFile(file, `${cert}${key}`, { mode: 0o600 });
   const server = `ssl_certificate "${file}"; ssl_certificate_key "${file}"; add_header x-scheme $scheme always;`;
   return nginx({ listen: 'ssl http2', server });

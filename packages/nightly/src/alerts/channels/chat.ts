@@ -1,7 +1,7 @@
 import type { Secret } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
 import type { Alert } from '../alert-schema.js';
-import { detailsOf, titleOf } from '../alert-text.js';
+import { alertDetailLines, alertTitle } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
@@ -27,7 +27,11 @@ export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {
 export const slack = (url: Secret): Channel => ({
   name: 'slack',
   send: (alert, context) =>
-    postJson(url.reveal(), JSON.stringify({ text: slackText([titleOf(alert), ...detailsOf(alert)].join('\n')), mrkdwn: false }), context),
+    postJson(
+      url.reveal(),
+      JSON.stringify({ text: slackText([alertTitle(alert), ...alertDetailLines(alert)].join('\n')), mrkdwn: false }),
+      context,
+    ),
 });
 
 /**
@@ -41,8 +45,8 @@ const cardOf = (alert: Alert) => ({
   $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
   version: '1.4',
   body: [
-    cardText(shorten(titleOf(alert), MAX_CARD_LINE_LENGTH), { weight: 'Bolder' }),
-    ...detailsOf(alert).map((text) => cardText(shorten(text, MAX_CARD_LINE_LENGTH))),
+    cardText(shorten(alertTitle(alert), MAX_CARD_LINE_LENGTH), { weight: 'Bolder' }),
+    ...alertDetailLines(alert).map((text) => cardText(shorten(text, MAX_CARD_LINE_LENGTH))),
   ],
 });
 

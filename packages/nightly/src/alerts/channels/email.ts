@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import type { Cluster } from 'aisbf-check';
 import { terminalText } from 'aisbf-check/commands';
 import { causeOf, ServiceError } from 'aisbf-check/runs';
-import { detailsOf, titleOf } from '../alert-text.js';
+import { alertDetailLines, alertTitle } from '../alert-text.js';
 import type { Channel } from './channel.js';
 
 /** Reduces a text to one line, because a line break would start another mail header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */
@@ -52,7 +52,12 @@ export const email = ({ smtp, from, to }: Email): Channel => ({
     const finished = new AbortController();
     const signal = AbortSignal.any([timeLimit, finished.signal]);
     const transport = await transportTo(smtp.reveal(), signal);
-    const mail = { from, to: [...to], subject: mailHeader(titleOf(alert)), text: terminalText(`${detailsOf(alert).join('\n')}\n`) };
+    const mail = {
+      from,
+      to: [...to],
+      subject: mailHeader(alertTitle(alert)),
+      text: terminalText(`${alertDetailLines(alert).join('\n')}\n`),
+    };
     try {
       signal.throwIfAborted();
       const rejectOnAbort = () => once(signal, 'abort').then(() => Promise.reject(signal.reason));

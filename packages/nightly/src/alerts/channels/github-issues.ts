@@ -16,7 +16,7 @@ export const unwrapOctokitError = (error: unknown): unknown =>
   error instanceof Error && error.cause instanceof ServiceError ? error.cause : error;
 
 /** Returns a client for the issues of a GitHub repository. It fetches each list of issues only once. */
-export function issuesOf({ repository, token, api }: Github, context: SendContext) {
+export function createIssuesClient({ repository, token, api }: Github, context: SendContext) {
   const [owner = '', repo = ''] = repository.split('/');
   const fetch = async (url: string, init: ServiceRequest) =>
     new Response(await sendRequest(url, init, context), { headers: { 'content-type': 'application/json' } });
@@ -72,4 +72,4 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
   };
 }
 
-export type Issues = ReturnType<typeof issuesOf>;
+export type Issues = ReturnType<typeof createIssuesClient>;

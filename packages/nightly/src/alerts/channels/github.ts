@@ -1,9 +1,9 @@
 import { markdownCode, markdownText } from 'aisbf-check/commands';
 import { ServiceError } from 'aisbf-check/runs';
 import type { Alert } from '../alert-schema.js';
-import { detailsOf, titleOf } from '../alert-text.js';
+import { alertDetailLines, alertTitle } from '../alert-text.js';
 import type { Channel } from './channel.js';
-import { type Github, type Issues, issuesOf, unwrapOctokitError } from './github-issues.js';
+import { createIssuesClient, type Github, type Issues, unwrapOctokitError } from './github-issues.js';
 import { shorten } from './shorten.js';
 
 /** GitHub's documentation names no limits; it rejects titles above 256 characters and bodies above 65,536 with HTTP 422. */
@@ -19,7 +19,7 @@ const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-che
 /** Formats an alert as Markdown. The next command goes into a code block unchanged, so that it can be copied. */
 function textOf(alert: Alert): string {
   const { next, ...withoutCommand } = alert;
-  const lines = [titleOf(alert), ...detailsOf(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
+  const lines = [alertTitle(alert), ...alertDetailLines(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
   const commandLines = next === undefined ? [] : ['Next:', markdownCode(next, 'sh')];
   return `${[...lines, ...commandLines].join('\n\n')}\n`;
 }
@@ -52,7 +52,7 @@ export function github(settings: Github): Channel {
   return {
     name: 'github',
     async send(alert, context) {
-      issues ??= issuesOf(settings, context);
+      issues ??= createIssuesClient(settings, context);
       try {
         await createOrUpdateIssue(issues, alert);
       } catch (error) {

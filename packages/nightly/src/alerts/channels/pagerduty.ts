@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Cluster } from 'aisbf-check';
 import type { Alert } from '../alert-schema.js';
-import { detailsOf, titleOf } from '../alert-text.js';
+import { alertDetailLines, alertTitle } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
@@ -30,11 +30,11 @@ function dedupKey({ cluster, fingerprint }: Alert, risenTo?: Alert['severity']):
 }
 
 const payloadOf = (alert: Alert) => ({
-  summary: shorten(titleOf(alert), MAX_SUMMARY_LENGTH),
+  summary: shorten(alertTitle(alert), MAX_SUMMARY_LENGTH),
   source: alert.cluster,
   severity: alert.severity,
   custom_details: {
-    details: detailsOf(alert)
+    details: alertDetailLines(alert)
       .map((line) => shorten(line, MAX_LINE_LENGTH))
       .join('\n'),
   },

@@ -7,7 +7,7 @@ import { pagerduty } from './pagerduty.js';
 import { webhook } from './webhook.js';
 
 /** Returns the notification channels that are configured under `notify:`. */
-export function channelsOf(notify: NonNullable<Cluster['notify']>): readonly Channel[] {
+export function configuredChannels(notify: NonNullable<Cluster['notify']>): readonly Channel[] {
   return [
     ...(notify.slack === undefined ? [] : [slack(notify.slack)]),
     ...(notify.teams === undefined ? [] : [teams(notify.teams)]),

@@ -1,15 +1,15 @@
-import { oncePer } from '../../../model/once.js';
+import { memoizePerObject } from '../../../model/once.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../../core/check.js';
 import { toJson } from '../../core/json.js';
 import { attempt, type Judging, observe, together } from '../../core/judging.js';
 import { globalIdentities, probedNodes } from '../../core/nodes.js';
-import { fail, notEvaluated, undeclared, unknown } from '../../core/results.js';
-import { shared } from '../../core/shared.js';
+import { fail, notEvaluated, skippedForMissingSetting, unknown } from '../../core/results.js';
+import { sharedAcrossCases } from '../../core/shared.js';
 import { withoutResponse } from '../../core/without-response.js';
 import { sqlRequest } from '../../probes/sql.js';
-import { comparisonOf, judgeAgainst, judgeAgree, type NodeItemValue, type NodeValue } from './compare.js';
+import { comparisonOf, judgeAgainstExpected, judgeAgainstMajority, type NodeItemValue, type NodeValue } from './compare.js';
 import type { AgreementItem } from './items.js';
 import type { AgreementKind } from './kind.js';
 import { alignWithRows } from './rows.js';
@@ -25,7 +25,7 @@ function* judgeRows(
   nodeValue: NodeItemValue,
 ): Judging<TestResult<AgreementKind>> {
   if (ctx.cluster.mysql === undefined || sql === undefined)
-    return undeclared('mysql', `${id} is compared with rows, and no MySQL is declared`);
+    return skippedForMissingSetting('mysql', `${id} is compared with rows, and no MySQL is declared`);
   const request = sqlRequest({ title: `rows of ${id}`, sql, params });
   const { outcome } = yield* observe(request);
   const noResponse = withoutResponse(request, outcome);
@@ -33,7 +33,7 @@ function* judgeRows(
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query has no rows to compare with', [request.key], { item: id, because: 'foreign-answer' });
   const { value, rows } = alignWithRows(nodeValue.value, outcome.answer.rows);
-  return judgeAgainst({ ...nodeValue, value, evidence: [...nodeValue.evidence, request.key] }, rows, 'its rows in the database');
+  return judgeAgainstExpected({ ...nodeValue, value, evidence: [...nodeValue.evidence, request.key] }, rows, 'its rows in the database');
 }
 
 export interface AgreementOptions {
@@ -50,14 +50,14 @@ export interface AgreementOptions {
 /** Builds a check that reads items from every node and compares them: between nodes, with a declared value, or with database rows. */
 export function agreementCheck({ id, title, items, none: noItemsReason, namesReader = false }: AgreementOptions): Check<AgreementKind> {
   // A single node cannot be compared with other nodes, but it can be compared with declared values and rows.
-  const applicableItems = oncePer((ctx: CheckContext) =>
+  const applicableItems = memoizePerObject((ctx: CheckContext) =>
     items(ctx).filter(({ item }) => item.expect !== 'agree' || probedNodes(ctx.cluster).length > 1),
   );
-  const itemsById = oncePer((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
+  const itemsById = memoizePerObject((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
 
   // `sharedAcrossCases` caches by the given key, so each value is read once and each item is compared once for all test cases.
-  const readValue = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
-  const compareAcrossNodes = shared(
+  const readValue = sharedAcrossCases(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
+  const compareAcrossNodes = sharedAcrossCases(
     ({ item }: AgreementItem) => item.id,
     function* (ctx, subject) {
       const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
@@ -79,9 +79,9 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
     const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };
     if (nodeValue.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
-    if (item.expect === 'equal') return judgeAgainst(nodeValue, toJson(item.value), 'declared');
+    if (item.expect === 'equal') return judgeAgainstExpected(nodeValue, toJson(item.value), 'declared');
     if (item.expect === 'rows') return yield* judgeRows(ctx, subject, nodeValue);
-    return judgeAgree(nodeValue, yield* compareAcrossNodes(ctx, subject));
+    return judgeAgainstMajority(nodeValue, yield* compareAcrossNodes(ctx, subject));
   }
 
   return defineCheck({

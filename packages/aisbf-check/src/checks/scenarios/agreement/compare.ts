@@ -3,9 +3,9 @@ import type { Json, TestResult } from '../../../model/test-result.js';
 import type { CheckContext } from '../../core/check.js';
 import type { Attempt, Judging } from '../../core/judging.js';
 import { fail, pass, unknown } from '../../core/results.js';
-import { shared } from '../../core/shared.js';
-import { withoutSending } from '../../core/without-sending.js';
-import { separations } from '../../separate-processes/separations.js';
+import { sharedAcrossCases } from '../../core/shared.js';
+import { fromExistingResponses } from '../../core/without-sending.js';
+import { identifyNodeProcesses } from '../../separate-processes/separations.js';
 import type { Reading } from '../endpoint.js';
 import type { AgreementKind } from './kind.js';
 import { containsAll, structuralDiff } from './structural-diff.js';
@@ -17,10 +17,10 @@ import { containsAll, structuralDiff } from './structural-diff.js';
  * Maps the nodes that share a process to the first of them in the cluster file. It sends nothing, and uses only what the check
  * `separate-processes` has found in this run. Nodes that are not in the map count as separate processes.
  */
-const processByNode = shared(
+const processByNode = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
-    const states = yield* withoutSending(ctx, (readOnlyCtx) => separations(readOnlyCtx, undefined));
+    const states = yield* fromExistingResponses(ctx, (readOnlyCtx) => identifyNodeProcesses(readOnlyCtx, undefined));
     const firstNodeOfProcess = new Map<string, string>();
     for (const [node, state] of states) {
       if (state.kind === 'one-process') firstNodeOfProcess.set(node, state.nodes[0] ?? node);
@@ -106,7 +106,7 @@ export interface NodeItemValue extends Reading<Json> {
 }
 
 /** Passes if a node has the same value as the majority of the nodes. */
-export function judgeAgree({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
+export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
   const { asked: probedCount, answered: respondingCount, groups } = comparison;
   if (respondingCount > 1 && comparison.processes === 1) {
     const reason = `all nodes that respond are one process, so ${node} has no other node to compare ${item} with`;
@@ -138,7 +138,11 @@ export function judgeAgree({ item, node, value, evidence }: NodeItemValue, compa
 }
 
 /** Passes if a node has the expected value. `source` names the origin of that value in the message, such as "declared". */
-export function judgeAgainst({ item, node, value, evidence }: NodeItemValue, expected: Json, source: string): TestResult<AgreementKind> {
+export function judgeAgainstExpected(
+  { item, node, value, evidence }: NodeItemValue,
+  expected: Json,
+  source: string,
+): TestResult<AgreementKind> {
   if (stringify(value) === stringify(expected)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
   const diff = structuralDiff(expected, value);
   const data = { item, value: truncated(value), declared: truncated(expected), diff };

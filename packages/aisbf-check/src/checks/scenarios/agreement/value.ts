@@ -1,5 +1,5 @@
-import { isBefore, lacksVersion, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
-import { oncePer } from '../../../model/once.js';
+import { isOlderVersion, lacksVersionEndpoint, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
+import { memoizePerObject } from '../../../model/once.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { Json } from '../../../model/test-result.js';
 import { applyExpression } from '../../../specs/expect/jmespath.js';
@@ -10,7 +10,7 @@ import { identityOf } from '../../core/nodes.js';
 import { answered } from '../../core/responses.js';
 import { fail, needMissing } from '../../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../../probes/http.js';
-import { bodyOf, type Reading, readerOf } from '../endpoint.js';
+import { fetchJsonBody, type Reading, readerOf } from '../endpoint.js';
 import type { AgreementItem } from './items.js';
 
 // Reads an item from a node. An item is a GET request and the part of its response that is compared between nodes. A `Reading` is a value
@@ -34,8 +34,8 @@ function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'provid
 }
 
 /** Returns an item's path, with `{username}` replaced by the name of the reading identity. It is cached for each run and item. */
-const pathOf = oncePer((ctx: CheckContext) =>
-  oncePer(({ item, reader }: AgreementItem): string => {
+const pathOf = memoizePerObject((ctx: CheckContext) =>
+  memoizePerObject(({ item, reader }: AgreementItem): string => {
     const username = reader.kind === 'identity' ? identityOf(ctx.cluster, reader.id)?.username : undefined;
     return item.request.replace(/^GET\s+/, '').replaceAll('{username}', encodeURIComponent(username ?? ''));
   }),
@@ -54,8 +54,9 @@ export interface ItemOnNode {
 function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
   const { view: response } = yield* answered(request);
-  if (lacksVersion(response)) return { value: isBefore(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
-  const { value, evidence } = yield* bodyOf(ctx, request, 'version');
+  if (lacksVersionEndpoint(response))
+    return { value: isOlderVersion(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
+  const { value, evidence } = yield* fetchJsonBody(ctx, request, 'version');
   const version = applyProjection(value, item, evidence);
   return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
 }
@@ -65,6 +66,6 @@ export function* itemValue(ctx: CheckContext, { node, subject }: ItemOnNode): Ju
   const bearer = yield* bearerOf(ctx, node, subject);
   const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(subject) });
   if (subject.endpoint === 'version') return yield* readVersion(ctx, request, subject);
-  const { value, evidence } = yield* bodyOf(ctx, request, subject.endpoint);
+  const { value, evidence } = yield* fetchJsonBody(ctx, request, subject.endpoint);
   return { value: applyProjection(value, subject.item, evidence), evidence };
 }

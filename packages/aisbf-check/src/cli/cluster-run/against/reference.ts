@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { snapshotOf } from '../../../changes/against/snapshot.js';
+import { configurationSnapshotOf } from '../../../changes/against/snapshot.js';
 import { allChecks } from '../../../checks/registry.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
 import { loadCluster } from '../../../cluster-file/load.js';
@@ -47,7 +47,7 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
       `Failed to compare with ${source}: an export has placeholders for names and values. Please name the record itself.`,
     );
   // A run that used `--against` itself has stored a snapshot of its cluster. For any other run, the record is evaluated to build one.
-  const snapshot = compared?.candidate ?? snapshotOf(assessOnItsDay(record, allChecks).view);
+  const snapshot = compared?.candidate ?? configurationSnapshotOf(assessOnItsDay(record, allChecks).view);
   return { source, cluster, recorded: snapshot };
 }
 

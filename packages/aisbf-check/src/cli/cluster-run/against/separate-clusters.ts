@@ -1,6 +1,6 @@
 import { omit, partition } from 'es-toolkit';
-import { listed } from '../../../changes/listed.js';
-import { addressesOf, addressOf } from '../../../cluster-file/addresses.js';
+import { joinFirstNames } from '../../../changes/listed.js';
+import { addressesOf, normalizedAddress } from '../../../cluster-file/addresses.js';
 import type { Cluster, ClusterNode, Neighbour } from '../../../cluster-file/cluster.js';
 import { UsageError } from '../../process/exit-codes.js';
 import type { Reference } from './reference.js';
@@ -28,7 +28,7 @@ function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters
     throw new UsageError(
       `Failed to compare with ${reference.source}: all of its nodes are nodes of the candidate. Please name another cluster, or a record of this one from before the deployment.`,
     );
-  const note = `Both cluster files list the address of ${listed(common.map(({ id }) => id))}, which counts only as part of the candidate.`;
+  const note = `Both cluster files list the address of ${joinFirstNames(common.map(({ id }) => id))}, which counts only as part of the candidate.`;
   return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes } }, notes: [...notes, note] };
 }
 
@@ -51,9 +51,9 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
 /** Stops the candidate from probing a neighbour (another environment in its cluster file) that is the reference: a probe would send it a chat. */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const { nodes, entry, environment } = reference.cluster;
-  const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => addressOf(url));
+  const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => normalizedAddress(url));
   const leadsToReference = ({ name, probe }: Neighbour): boolean =>
-    probe !== undefined && (name === environment || addresses.includes(addressOf(probe.url)));
+    probe !== undefined && (name === environment || addresses.includes(normalizedAddress(probe.url)));
   const neighbours = candidate.neighbours.map((neighbour) => (leadsToReference(neighbour) ? omit(neighbour, ['probe']) : neighbour));
   const skipped = candidate.neighbours
     .filter(leadsToReference)

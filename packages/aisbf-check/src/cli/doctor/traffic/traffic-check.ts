@@ -1,5 +1,5 @@
 import { type Check, defineCheck } from '../../../checks/core/check.js';
-import { noneDeclared } from '../../../checks/core/declare.js';
+import { missingSettingReason } from '../../../checks/core/declare.js';
 import { pass } from '../../../checks/core/results.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
 import type { TestResult } from '../../../model/test-result.js';
@@ -38,7 +38,7 @@ export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
     version: 1,
     // The check needs no permission for side effects.
     needs: () => [[]],
-    notApplicable: () => (cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+    notApplicable: () => (cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
     // The check has a single test case, which `judge` evaluates.
     cells: () => [{ check: TITLE }],
     worstCase: () => ({ requests: 5, completions: 0 }),

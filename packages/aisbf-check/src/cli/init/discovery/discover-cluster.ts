@@ -4,7 +4,7 @@ import type { Io } from '../../process/io.js';
 import { isHttps, type TlsAnswer, type UserAnswer } from '../answers.js';
 import { draftCluster } from '../draft-cluster.js';
 import { findTrust, type Handshake, handshakeWith } from '../trust.js';
-import { type HttpGet, withGet } from './http-get.js';
+import { type HttpGet, withHttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode, RedisScan, TokenResult, UserListing } from './observations.js';
 import { discoverNode, sampleBalancer } from './public-endpoints.js';
 import { scanRedisKeys } from './redis.js';
@@ -74,7 +74,9 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
   ): Promise<readonly T[]> => {
     if (urls.length === 0) return [];
     const nodes = withNumberedIds(urls);
-    return withGet(draft({ nodes, ...extraAnswers }), signal, (get) => Promise.all(nodes.map(({ id, url }) => probeNode(get, id, url))));
+    return withHttpGet(draft({ nodes, ...extraAnswers }), signal, (get) =>
+      Promise.all(nodes.map(({ id, url }) => probeNode(get, id, url))),
+    );
   };
   return {
     tls,
@@ -86,7 +88,7 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
-      return withGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => sampleBalancer(get, nodes.length));
+      return withHttpGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => sampleBalancer(get, nodes.length));
     },
     globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),
     userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),

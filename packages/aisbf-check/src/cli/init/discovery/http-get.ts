@@ -38,7 +38,7 @@ function tryParseJson(text: string): unknown {
 }
 
 /** Calls `use` with a GET function for the cluster, and closes its connections afterwards. As in a run, time limits apply and redirects are not followed. */
-export async function withGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: HttpGet) => Promise<T>): Promise<T> {
+export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: HttpGet) => Promise<T>): Promise<T> {
   // With a derived signal, the listeners do not pile up on the caller's signal.
   const derivedSignal = AbortSignal.any([signal]);
   const redactor = new Redactor(secretsOf(cluster));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { chatPath, userProbe } from '../../../contracts/chat-target.js';
+import { chatPath, userAccessProbe } from '../../../contracts/chat-target.js';
 import { modelIdsOf } from '../../../contracts/listings.js';
 import { refusalOf } from '../../../contracts/refusals.js';
 import type { Refusal } from '../../../model/refusal.js';
@@ -42,7 +42,7 @@ export async function tryGlobalToken(get: HttpGet, id: string, url: string): Pro
 
 /** Tries a user's token on a node, with a request that does not read the user's configuration. */
 export async function tryUserToken(get: HttpGet, id: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
-  const { path, accepted: acceptedStatus } = userProbe(username);
+  const { path, accepted: acceptedStatus } = userAccessProbe(username);
   const result = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
   const isAccepted = result.ok && result.answer.status === acceptedStatus && refusalOf(result.answer) === undefined;
   return isAccepted ? { url, accepted: true, models: [] } : { url, accepted: false, why: failureReason(result), models: [] };

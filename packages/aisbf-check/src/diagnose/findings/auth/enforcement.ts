@@ -1,13 +1,13 @@
-import { failedWith, failsWith, hasRefusal, isOfCheck, refusedAs } from '../../../judge/result-queries.js';
+import { failedWith, failsWith, hasRefusal, isOfCheck, wasRejectedAs } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { counted, fact, listed, nodeNames } from '../../describe/fact-text.js';
+import { countText, factIfDefined, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { hasAcceptedIdentity, isFailedOrBlocked, isTokenProbe, isUnknownRoute, isUserCase } from '../../facts/case-kinds.js';
-import { isBlocked } from '../../facts/consequences.js';
-import { isOnOpenNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
+import { isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { isOnNodeWithoutAuth, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { settingSuspect } from '../../facts/suspects.js';
 import type { Explanation, FindingDefinition } from '../definition.js';
-import { balancedChats, balancedReads, failuresOfNodes } from '../effects.js';
-import { areAllFailures } from '../match-queries.js';
+import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '../effects.js';
+import { areAllAmongFailures } from '../match-queries.js';
 
 // Defines the findings for nodes that do not enforce authentication as declared.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -15,11 +15,13 @@ import { areAllFailures } from '../match-queries.js';
 // The result code `let-in` means that a node accepted a request that it must reject.
 
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
-  listed(cases, ({ cell }) => (cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token'));
+  joinDistinct(cases, ({ cell }) =>
+    cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token',
+  );
 
 /** True if a node without authentication accepted a caller that has no valid token. */
 const acceptsStranger = (testCase: JudgedCase, view: RunView): boolean =>
-  failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnOpenNode(view, testCase);
+  failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnNodeWithoutAuth(view, testCase);
 
 /** The side effects and evidence that both findings about disabled authentication share. */
 const authenticationOff: Explanation = {
@@ -36,16 +38,16 @@ const authenticationOff: Explanation = {
     // A node without authentication knows no user, and so none of the users' routes.
     const isUnknownToUser = (testCase: JudgedCase): boolean => isUnknownRoute(testCase) && isUserCase(match.view, testCase);
     return [
-      ...failuresOfNodes(match).filter((testCase) => followsFromOpenNode(testCase) || isBlocked(testCase)),
+      ...failuresOfNodes(match).filter((testCase) => followsFromOpenNode(testCase) || isBlockedByOtherFailure(testCase)),
       ...match.cases.filter(isUnknownToUser),
-      ...balancedChats(match, (chat) => isUnknownToUser(chat) || failedWith(chat, 'refused')),
-      ...balancedReads(match),
+      ...affectedBalancerChats(match, (chat) => isUnknownToUser(chat) || failedWith(chat, 'refused')),
+      ...affectedBalancerReads(match),
     ];
   },
-  facts: ({ failures }) => [fact`accepted: ${callerNames(failures)}`],
+  facts: ({ failures }) => [factIfDefined`accepted: ${callerNames(failures)}`],
 };
 
-const isMissingToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'missing-authorization');
+const isMissingToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'missing-authorization');
 
 export const authenticationDisabled = {
   id: 'authentication-disabled',
@@ -79,7 +81,7 @@ export const nodeAuthenticationDisabled = {
     component: 'node',
     where: (testCase, view) =>
       acceptsStranger(testCase, view) ||
-      (isTokenProbe(testCase) && hasRefusal(testCase, 'authentication-off') && isOnOpenNode(view, testCase)),
+      (isTokenProbe(testCase) && hasRefusal(testCase, 'authentication-off') && isOnNodeWithoutAuth(view, testCase)),
     onNodes: 'some',
     ...authenticationOff,
   },
@@ -102,11 +104,11 @@ export const nodeAuthenticationEnabled = {
     component: 'node',
     codes: ['token-required'],
     explains: (match) => [
-      ...failuresOfNodes(match).filter((testCase) => failedWith(testCase, 'refused') || isBlocked(testCase)),
-      ...balancedChats(match, failsWith('refused')),
-      ...balancedReads(match),
+      ...failuresOfNodes(match).filter((testCase) => failedWith(testCase, 'refused') || isBlockedByOtherFailure(testCase)),
+      ...affectedBalancerChats(match, failsWith('refused')),
+      ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [fact`rejected: ${callerNames(failures)}`],
+    facts: ({ failures }) => [factIfDefined`rejected: ${callerNames(failures)}`],
   },
 } as const satisfies FindingDefinition;
 
@@ -124,10 +126,12 @@ export const nodeAcceptsForbiddenCallers = {
   detect: {
     component: 'node',
     codes: ['let-in'],
-    where: (testCase, view) => isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnOpenNode(view, testCase),
+    where: (testCase, view) =>
+      isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
     // Only nodes that check tokens count when deciding whether every node is affected.
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) => failures.map(({ cell: { identity, part: endpoint } }) => fact`${identity} is accepted at ${endpoint}`),
+    facts: ({ failures }) =>
+      failures.map(({ cell: { identity, part: endpoint } }) => factIfDefined`${identity} is accepted at ${endpoint}`),
   },
 } as const satisfies FindingDefinition;
 
@@ -148,11 +152,15 @@ export const nodeProxyDropsAuthorization = {
       const tokensArriveElsewhere = match.view.cells.some(
         (testCase) => isTokenProbe(testCase) && !hasRefusal(testCase, 'missing-authorization'),
       );
-      return probes.length > 0 && areAllFailures(match, probes) && tokensArriveElsewhere;
+      return probes.length > 0 && areAllAmongFailures(match, probes) && tokensArriveElsewhere;
     },
-    explains: (match) => [...match.cases.filter(isFailedOrBlocked), ...balancedChats(match, isMissingToken), ...balancedReads(match)],
+    explains: (match) => [
+      ...match.cases.filter(isFailedOrBlocked),
+      ...affectedBalancerChats(match, isMissingToken),
+      ...affectedBalancerReads(match),
+    ],
     facts: ({ failures }) => [
-      fact`${nodeNames(failures)} rejected ${counted(failures, 'request')} for a missing token; all were sent with one, and other nodes accept it`,
+      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} for a missing token; all were sent with one, and other nodes accept it`,
     ],
     comparedWith: 'same-checks',
   },

@@ -1,7 +1,7 @@
-import { failedWith, texts } from '../../../judge/result-queries.js';
+import { dataStrings, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { fact, listed, nodeNames } from '../../describe/fact-text.js';
-import { everything } from '../../facts/suspects.js';
+import { factIfDefined, joinDistinct, nodeNames } from '../../describe/fact-text.js';
+import { wholeClusterSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for nodes that do not accept each other's dashboard sessions.
@@ -17,7 +17,7 @@ const lacksMajority = (view: RunView): boolean =>
 
 /** True if the run logged in on the failing node itself. The result lists the nodes with a login in `anchors`. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
-  failures.some((testCase) => texts(testCase, 'anchors').includes(testCase.cell.node ?? ''));
+  failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.cell.node ?? ''));
 
 export const nodeOwnSessionSecret = {
   id: 'node-own-session-secret',
@@ -34,8 +34,8 @@ export const nodeOwnSessionSecret = {
     where: isSessionComparison,
     when: ({ view }) => !lacksMajority(view),
     facts: ({ failures }) => [
-      fact`${nodeNames(failures)} accepts only the sessions of ${listed(failures, 'honours')}; the others accept each other's` ??
-        fact`${nodeNames(failures)} accepts no session of another node; the others accept each other's`,
+      factIfDefined`${nodeNames(failures)} accepts only the sessions of ${joinDistinct(failures, 'honours')}; the others accept each other's` ??
+        factIfDefined`${nodeNames(failures)} accepts no session of another node; the others accept each other's`,
     ],
   },
   variants: {
@@ -49,7 +49,7 @@ export const nodeOwnSessionSecret = {
       ],
     },
     'no-session': {
-      when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => texts(testCase, 'honours').length === 0),
+      when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => dataStrings(testCase, 'honours').length === 0),
       title: '{suspect} accepts no dashboard session, not even its own',
       likely: [
         { cause: 'A proxy in front of it removes the Cookie header', check: "a login at the node's own port lasts" },
@@ -75,8 +75,8 @@ export const sessionsNotShared = {
     where: isSessionComparison,
     when: ({ view }) => lacksMajority(view),
     combine: true,
-    suspects: () => [everything],
-    facts: ({ failures }) => [fact`no group of nodes that accept each other's sessions is a majority: ${nodeNames(failures)}`],
+    suspects: () => [wholeClusterSuspect],
+    facts: ({ failures }) => [factIfDefined`no group of nodes that accept each other's sessions is a majority: ${nodeNames(failures)}`],
   },
   variants: {
     'two-nodes': {

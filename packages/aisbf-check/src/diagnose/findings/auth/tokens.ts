@@ -1,12 +1,20 @@
 import { failedWith, failsWith } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { counted, distinctValues, fact, fromFailures, identityNames, listed, nodeNames } from '../../describe/fact-text.js';
+import {
+  countText,
+  distinctValues,
+  factIfDefined,
+  identityNames,
+  joinDistinct,
+  listFromFailures,
+  nodeNames,
+} from '../../describe/fact-text.js';
 import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
-import { isBlocked, withoutPeers } from '../../facts/consequences.js';
+import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { refusedUser } from '../../facts/other-database.js';
+import { isUserTokenUnknown } from '../../facts/other-database.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedChats, balancedReads, blockedCases } from '../effects.js';
+import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 
 // Defines the findings for tokens and users that the nodes reject, or that differ from their declaration.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -15,8 +23,10 @@ import { balancedChats, balancedReads, blockedCases } from '../effects.js';
 // Where 2 findings explain the same failures, `outranks` says which one is reported.
 
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
-  ...cases.filter((testCase) => refusedUser(view, testCase)),
-  ...view.cells.filter((testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlocked(testCase)),
+  ...cases.filter((testCase) => isUserTokenUnknown(view, testCase)),
+  ...view.cells.filter(
+    (testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlockedByOtherFailure(testCase),
+  ),
 ];
 
 /** Returns the failures that follow when a token's database row, such as its owner or scope, differs from the declaration. */
@@ -38,14 +48,14 @@ export const nodeLacksGlobalToken = {
     explains: (match) => [
       ...match.cases.filter((testCase) => isUnknownToken(testCase) && !isUserCase(match.view, testCase)),
       ...blockedCases(match),
-      ...withoutPeers(match.view),
-      ...balancedChats(match, (chat) => isUnknownToken(chat) && isGlobalCase(match.view, chat)),
-      ...balancedReads(match),
+      ...casesWithoutPeerNodes(match.view),
+      ...affectedBalancerChats(match, (chat) => isUnknownToken(chat) && isGlobalCase(match.view, chat)),
+      ...affectedBalancerReads(match),
     ],
     facts({ failures }) {
       const identities = distinctValues(failures, ({ cell }) => cell.identity);
       return [
-        fact`${nodeNames(failures)} rejects ${counted(identities, 'global identity')} (${identities.join(', ')}) as unknown, which other nodes accept`,
+        factIfDefined`${nodeNames(failures)} rejects ${countText(identities, 'global identity')} (${identities.join(', ')}) as unknown, which other nodes accept`,
       ];
     },
   },
@@ -60,7 +70,7 @@ export const tokenUnknownEverywhere = {
   fix: 'credentials',
   firstCheck: 'Check whether the token of {suspect} was revoked or replaced, and whether its user is active.',
   outranks: ['identity-differs-from-database'],
-  values: { owner: fromFailures('owner') },
+  values: { owner: listFromFailures('owner') },
   variants: {
     global: {
       title: { one: 'No node knows the token of {suspect}', several: 'No node knows the global tokens of {suspects}' },
@@ -93,7 +103,7 @@ export const tokenUnknownEverywhere = {
         codes: ['user-deactivated'],
         when: ({ view, cases }) => !cases.some((testCase) => isUserCase(view, testCase) && hasAcceptedIdentity(view, testCase)),
         explains: effectsOfDeactivation,
-        facts: ({ failures }) => [fact`users.is_active is 0 for ${listed(failures, 'owner')}`],
+        facts: ({ failures }) => [factIfDefined`users.is_active is 0 for ${joinDistinct(failures, 'owner')}`],
       },
     },
   },
@@ -116,12 +126,12 @@ export const identityDiffersFromDatabase = {
       const { failures } = match;
       const identity = identityNames(failures);
       return [
-        fact`MySQL holds the ${listed(failures, 'property')} ${listed(failures, 'found')} for ${identity}; the cluster file declares ${listed(failures, 'declared')}`,
-        fact`${counted(failuresFromOtherRow(match), 'test case')} of ${identity} failed as a result`,
+        factIfDefined`MySQL holds the ${joinDistinct(failures, 'property')} ${joinDistinct(failures, 'found')} for ${identity}; the cluster file declares ${joinDistinct(failures, 'declared')}`,
+        factIfDefined`${countText(failuresFromOtherRow(match), 'test case')} of ${identity} failed as a result`,
       ];
     },
   },
-  values: { property: fromFailures('property'), found: fromFailures('found'), declared: fromFailures('declared') },
+  values: { property: listFromFailures('property'), found: listFromFailures('found'), declared: listFromFailures('declared') },
 } as const satisfies FindingDefinition;
 
 export const tierBlocksUser = {
@@ -137,7 +147,7 @@ export const tierBlocksUser = {
     codes: ['tier-blocked'],
     explains: (match) => [...match.cases.filter(failsWith('internal-error', 'unexpected-status')), ...blockedCases(match)],
     facts: ({ failures, nodes }) => [
-      fact`chats of ${identityNames(failures)} fail with the tier error on ${counted(nodes, 'node')}; its token is accepted`,
+      factIfDefined`chats of ${identityNames(failures)} fail with the tier error on ${countText(nodes, 'node')}; its token is accepted`,
     ],
   },
 } as const satisfies FindingDefinition;

@@ -1,33 +1,33 @@
 import {
-  casesOf,
-  dataIs,
-  failed,
+  casesOfCheck,
+  dataFieldIs,
+  dataString,
   failedWith,
   failsWith,
   hasCode,
   hasRefusal,
   isChat,
+  isFailedCase,
   isOfCheck,
-  passed,
-  servedNode,
-  text,
+  isPassedCase,
+  servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { oncePer } from '../../../model/once.js';
-import { comparisonOf, evenWaitFacts } from '../../describe/balancer-text.js';
-import { fact, listed, resultCodes } from '../../describe/fact-text.js';
+import { memoizePerObject } from '../../../model/once.js';
+import { balancerVsDirectFacts, constantDelayFacts } from '../../describe/balancer-text.js';
+import { factIfDefined, joinDistinct, resultCodes } from '../../describe/fact-text.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { scopeFacts } from '../../describe/scope-text.js';
 import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
-import { balancerTraffic, isBalancerReach, isBalancerReads, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
+import { balancerTrafficCases, isBalancerReachCase, isBalancerReadsCase, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { scopeOfChats } from '../../facts/failure-scope.js';
 import { chatFailsOtherwiseDirectly, chatPassesDirectly, passesOnEveryNode } from '../../facts/node-comparisons.js';
-import { concernsResponses } from '../../facts/node-states.js';
+import { showsWhetherNodeResponds } from '../../facts/node-states.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
-import { resendChat } from '../next-commands.js';
-import { failingStreams, noUpstream, noUpstreamAfterWait } from './likely-causes.js';
+import { suggestResendingChat } from '../next-commands.js';
+import { failingStreamsWording, noUpstreamAfterWaitWording, noUpstreamWording } from './likely-causes.js';
 
 // Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -35,28 +35,28 @@ import { failingStreams, noUpstream, noUpstreamAfterWait } from './likely-causes
 // `variants` override parts of a finding. All variants whose `when` holds are applied, and then the first whose `refinesWhen` holds.
 
 /** Returns the test cases of the chats and reads that went through the balancer. */
-const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
+const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTrafficCases(view).has(testCase));
 
-const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(passed);
+const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(isPassedCase);
 
 const someNodeResponds = (view: RunView): boolean =>
-  view.cells.some((testCase) => isDirect(testCase) && passed(testCase) && concernsResponses(testCase));
+  view.cells.some((testCase) => isDirect(testCase) && isPassedCase(testCase) && showsWhetherNodeResponds(testCase));
 
 /** True if the node said that the request had no token. Such failures have a finding of their own. */
 const hasLostToken = (testCase: JudgedCase): boolean => hasRefusal(testCase, 'missing-authorization');
 
 /** True if the failure is not tied to one upstream node: the response names none, or every request through the balancer fails. */
 const isOfAnyUpstream = (view: RunView, testCase: JudgedCase): boolean =>
-  (servedNode(testCase) ?? text(testCase, 'servedRaw')) === undefined || ![...balancerTraffic(view)].some(passed);
+  (servingNodeOf(testCase) ?? dataString(testCase, 'servedRaw')) === undefined || ![...balancerTrafficCases(view)].some(isPassedCase);
 
 function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean {
-  if (!failed(testCase)) return false;
+  if (!isFailedCase(testCase)) return false;
   // `excess` is false if the reads fail no more often through the balancer than on the nodes themselves.
-  if (failedWith(testCase, 'balancer-failed')) return !dataIs(testCase, 'excess', false);
+  if (failedWith(testCase, 'balancer-failed')) return !dataFieldIs(testCase, 'excess', false);
   if (isOfCheck(testCase, 'streaming')) return !hasCode(testCase, 'buffered', 'upstream-failed') && passesOnEveryNode(view, testCase);
   return (
     isChat(testCase) &&
-    balancerTraffic(view).has(testCase) &&
+    balancerTrafficCases(view).has(testCase) &&
     !hasLostToken(testCase) &&
     isOfAnyUpstream(view, testCase) &&
     chatPassesDirectly(view, testCase)
@@ -64,17 +64,17 @@ function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean 
 }
 
 /** Returns what distinguishes the failing chats from those that pass, such as their path. */
-const scopeOfFailingChats = oncePer((match: Match) =>
+const scopeOfFailingChats = memoizePerObject((match: Match) =>
   scopeOfChats(match.view, [
     ...match.failures.filter(({ cell }) => cell.route !== undefined),
-    ...trafficOf(match).filter(isChat).filter(passed),
+    ...trafficOf(match).filter(isChat).filter(isPassedCase),
   ]),
 );
 
 /** Above this share of errors that come from nodes, the balancer is taken to forward requests in a changed form. */
 const MIN_SHARE_OF_NODE_ERRORS = 0.9;
 
-const errorKindOf = oncePer((match: Match) =>
+const errorKindOf = memoizePerObject((match: Match) =>
   classifyBalancerErrors(errorResponsesOf(match.view, match.failures), scopeOfFailingChats(match)),
 );
 
@@ -89,7 +89,7 @@ export const balancerFails = {
   detect: {
     component: 'balancer',
     where: failsOnlyThroughBalancer,
-    when: ({ view }) => someNodeResponds(view) && !casesOf(view, 'node-health').some(failed),
+    when: ({ view }) => someNodeResponds(view) && !casesOfCheck(view, 'node-health').some(isFailedCase),
     explains(match) {
       const { view, cases } = match;
       // Once the balancer is known to fail by itself, a node that fails in another way does not excuse it.
@@ -101,14 +101,14 @@ export const balancerFails = {
           chatFailsOtherwiseDirectly(view, testCase),
       );
       if (someTrafficPasses(match)) return lostChats;
-      return [...lostChats, ...blockedCases(match).filter(isBalancerReach), ...casesOf(view, 'request-size').filter(failed)];
+      return [...lostChats, ...blockedCases(match).filter(isBalancerReachCase), ...casesOfCheck(view, 'request-size').filter(isFailedCase)];
     },
     facts: (match) => [
-      fact`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
+      factIfDefined`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
       ...errorResponseFacts(match.view, match.failures),
-      ...evenWaitFacts(errorResponsesOf(match.view, match.failures)),
+      ...constantDelayFacts(errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(scopeOfFailingChats(match)),
-      ...match.cases.filter(isBalancerReads).flatMap(comparisonOf),
+      ...match.cases.filter(isBalancerReadsCase).flatMap(balancerVsDirectFacts),
     ],
   },
   values: { address: ({ view }) => balancerRedirect(view)?.address },
@@ -165,8 +165,8 @@ export const balancerFails = {
       title: 'The balancer redirects API requests to a login or another page',
       firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
     },
-    'no-upstream': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream', ...noUpstream },
-    'no-upstream-after-wait': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWait },
+    'no-upstream': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream', ...noUpstreamWording },
+    'no-upstream-after-wait': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWaitWording },
     'own-page': {
       refinesWhen: (match) => errorKindOf(match) === 'own-page',
       firstCheck:
@@ -177,14 +177,14 @@ export const balancerFails = {
       title: 'Requests below one path fail through the balancer only',
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
-    streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreams },
+    streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreamsWording },
     partly: {
       refinesWhen: (match) => errorKindOf(match) === 'partly',
       title: 'Some requests fail through the balancer, and on no node directly',
       firstCheck:
         "Read the balancer's log at one failing request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",
     },
-    'chats-only': { when: ({ cases }) => cases.filter(isBalancerReads).some(passed), next: resendChat },
+    'chats-only': { when: ({ cases }) => cases.filter(isBalancerReadsCase).some(isPassedCase), next: suggestResendingChat },
   },
 } as const satisfies FindingDefinition;
 
@@ -205,18 +205,18 @@ export const balancerUnreachable = {
   detect: {
     component: 'balancer',
     codes: ['no-answer'],
-    where: (testCase, view) => balancerTraffic(view).has(testCase),
+    where: (testCase, view) => balancerTrafficCases(view).has(testCase),
     when(match) {
       const gotResponse = (testCase: JudgedCase): boolean =>
-        passed(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer', 'balancer-failed') && !hasLostToken(testCase));
+        isPassedCase(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer', 'balancer-failed') && !hasLostToken(testCase));
       return someNodeResponds(match.view) && !trafficOf(match).some(gotResponse);
     },
     explains: ({ cases }) => [
       ...cases.filter(failsWith('no-answer', 'balancer-failed')),
-      ...cases.filter(isBalancerReach).filter(isFailedOrBlocked),
+      ...cases.filter(isBalancerReachCase).filter(isFailedOrBlocked),
     ],
     facts: ({ failures }) => [
-      fact`no request to the balancer got a response (${listed(failures, 'class')}); the nodes respond when probed directly`,
+      factIfDefined`no request to the balancer got a response (${joinDistinct(failures, 'class')}); the nodes respond when probed directly`,
     ],
   },
 } as const satisfies FindingDefinition;

@@ -1,5 +1,11 @@
 import type { FindingDefinition } from '../definition.js';
-import { EDGE_BEFORE_BALANCER, failingStreams, noUpstream, noUpstreamAfterWait, PROXY_BEHIND_BALANCER } from './likely-causes.js';
+import {
+  EDGE_BEFORE_BALANCER,
+  failingStreamsWording,
+  noUpstreamAfterWaitWording,
+  noUpstreamWording,
+  PROXY_BEHIND_BALANCER,
+} from './likely-causes.js';
 
 // Defines the findings for errors that the balancer generates itself: gateway errors, rate limits and time-outs.
 // Diagnosis rules elsewhere choose a finding and one of its `variants`, which override its fields, and fill in the {placeholders}.
@@ -59,9 +65,9 @@ export const balancerReturnsErrors = {
         },
       ],
     },
-    'no-upstream': { title: NO_UPSTREAM_TITLE, ...noUpstream },
-    'no-upstream-after-wait': { title: NO_UPSTREAM_TITLE, ...noUpstreamAfterWait },
-    streams: failingStreams,
+    'no-upstream': { title: NO_UPSTREAM_TITLE, ...noUpstreamWording },
+    'no-upstream-after-wait': { title: NO_UPSTREAM_TITLE, ...noUpstreamAfterWaitWording },
+    streams: failingStreamsWording,
   },
 } as const satisfies FindingDefinition;
 

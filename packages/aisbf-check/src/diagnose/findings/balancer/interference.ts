@@ -1,9 +1,9 @@
 import { partition } from 'es-toolkit';
-import { failed, hasRefusal, isChat, isList, text } from '../../../judge/result-queries.js';
+import { dataString, hasRefusal, isChat, isFailedCase, isList } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { fact, listed, listedWithAnd } from '../../describe/fact-text.js';
-import { probeMisdelivery } from '../../describe/follow-up.js';
-import { isBalancerReach, isBalancerReads } from '../../facts/case-kinds.js';
+import { factIfDefined, joinDistinct, joinDistinctWithAnd } from '../../describe/fact-text.js';
+import { misdeliveryCommand } from '../../describe/follow-up.js';
+import { isBalancerReachCase, isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
@@ -18,8 +18,8 @@ const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
 /** Describes who received another caller's response, and how often. */
 function misdelivery(testCase: JudgedCase): string | undefined {
-  const share = fact`${listed(testCase, 'misdelivered')} of ${listed(testCase, 'of')} requests`;
-  return fact`${listedWithAnd(testCase, 'readers')} got what only ${text(testCase, 'owner')} may read (GET ${text(testCase, 'path')}): ${share}`;
+  const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
+  return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} got what only ${dataString(testCase, 'owner')} may read (GET ${dataString(testCase, 'path')}): ${share}`;
 }
 
 /** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
@@ -28,7 +28,9 @@ function usageRowCounts({ verdict: { data } }: JudgedCase): string | undefined {
   return isList(rows) && rows.length > 0 ? rows.join(', ') : undefined;
 }
 
-const allowedOriginFacts = ({ failures }: Match) => [fact`Access-Control-Allow-Origin is "${listed(failures, 'allowedOrigins')}"`];
+const allowedOriginFacts = ({ failures }: Match) => [
+  factIfDefined`Access-Control-Allow-Origin is "${joinDistinct(failures, 'allowedOrigins')}"`,
+];
 
 export const balancerDropsAuthorization = {
   id: 'balancer-drops-authorization',
@@ -48,7 +50,7 @@ export const balancerDropsAuthorization = {
     codes: ['refused'],
     where: (testCase) => isChat(testCase) && hasRefusal(testCase, 'missing-authorization'),
     when: ({ view, failures }) => failures.some((chat) => passesOnSomeNode(view, chat)),
-    explains: ({ cases }) => cases.filter(isBalancerReads).filter(failed),
+    explains: ({ cases }) => cases.filter(isBalancerReadsCase).filter(isFailedCase),
     facts: ({ failures }) => [
       `${failures.length} chats sent through the balancer were rejected for a missing token; the same chats sent directly were accepted`,
     ],
@@ -89,16 +91,16 @@ export const balancerMisdeliversResponses = {
     component: 'balancer',
     codes: ['misdelivered'],
     // A cache repeats the header of the node that made the response, so that header does not show where requests go.
-    explains: ({ failures, cases }) => (failures.some(isFromCache) ? cases.filter(isBalancerReach).filter(failed) : []),
+    explains: ({ failures, cases }) => (failures.some(isFromCache) ? cases.filter(isBalancerReachCase).filter(isFailedCase) : []),
     facts({ failures }) {
       const [cached, concurrent] = partition(failures, isFromCache);
       return [
-        ...cached.map((testCase) => fact`${misdelivery(testCase)}, after its owner had read the same address`),
-        ...concurrent.map((testCase) => fact`${misdelivery(testCase)}, sent at the same time, each address for the first time`),
-        fact`these responses say: ${listed(failures, 'cacheHeaders')}`,
+        ...cached.map((testCase) => factIfDefined`${misdelivery(testCase)}, after its owner had read the same address`),
+        ...concurrent.map((testCase) => factIfDefined`${misdelivery(testCase)}, sent at the same time, each address for the first time`),
+        factIfDefined`these responses say: ${joinDistinct(failures, 'cacheHeaders')}`,
       ];
     },
-    next: ({ view, failures: [first] }) => first && probeMisdelivery(view, text(first, 'owner'), text(first, 'path') ?? ''),
+    next: ({ view, failures: [first] }) => first && misdeliveryCommand(view, dataString(first, 'owner'), dataString(first, 'path') ?? ''),
   },
 } as const satisfies FindingDefinition;
 
@@ -121,7 +123,7 @@ export const balancerRepeatsChats = {
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          fact`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows for one chat each through the balancer, ${listed(testCase, 'rowsDirect')} directly; the chat took ${listed(testCase, 'ms')} ms`,
+          factIfDefined`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows for one chat each through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
       ),
   },
 } as const satisfies FindingDefinition;

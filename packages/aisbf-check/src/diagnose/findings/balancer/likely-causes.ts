@@ -32,12 +32,12 @@ const NO_UPSTREAM_CHECK =
   "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
 
 /** The wording for an immediate "no upstream" error. A balancer without a healthy node responds at once, so ejected nodes come first. */
-export const noUpstream: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
+export const noUpstreamWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
 
 /** A constant delay before the error points to a time-out, either in the queue or while connecting. */
-export const noUpstreamAfterWait: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
+export const noUpstreamAfterWaitWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
 
-export const failingStreams = {
+export const failingStreamsWording = {
   title: 'Every stream fails through the balancer, and other chats pass',
   symptom: null,
   firstCheck:

@@ -1,41 +1,54 @@
-import { count, failed, failedWith, flag, hasData, isChat, map, nodesOf, servedNode } from '../../../judge/result-queries.js';
+import {
+  dataFlag,
+  dataNumber,
+  dataObject,
+  failedWith,
+  hasDataField,
+  isChat,
+  isFailedCase,
+  probedNodesOf,
+  servingNodeOf,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { comparisonOf } from '../../describe/balancer-text.js';
-import { fact, highest, listed, nodeNames } from '../../describe/fact-text.js';
-import { probeBalancer } from '../../describe/follow-up.js';
+import { balancerVsDirectFacts } from '../../describe/balancer-text.js';
+import { factIfDefined, highestValue, joinDistinct, nodeNames } from '../../describe/fact-text.js';
+import { balancerLoopCommand } from '../../describe/follow-up.js';
 import { chatPassesDirectly, failsDirectlyToo, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { someFailureHas } from '../match-queries.js';
+import { someFailureHasData } from '../match-queries.js';
 
 // Defines the findings for a balancer whose upstreams differ from the declared nodes, or that cannot reach one.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
 // `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
 // `variants` override parts of a finding in special cases, and `values` fill its {placeholders}.
 
-const upstreamNames = ({ failures }: Match): string | undefined => listed(failures, (testCase) => Object.keys(map(testCase, 'upstreams')));
+const upstreamNames = ({ failures }: Match): string | undefined =>
+  joinDistinct(failures, (testCase) => Object.keys(dataObject(testCase, 'upstreams')));
 
 /** Returns a command with enough requests for a round-robin balancer to use each declared node, and one undeclared node, twice. */
-const probeEveryUpstream = ({ view }: Match): string => probeBalancer(view, 2 * nodesOf(view).length + 2);
+const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
 const upstreamFacts = (match: Match) => [
-  ...match.failures.flatMap(comparisonOf),
-  fact`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
+  ...match.failures.flatMap(balancerVsDirectFacts),
+  factIfDefined`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
 ];
 
 /** Returns the failed chats that an undeclared upstream served (`servedRaw` has its name), or that pass directly but were lost by the balancer. */
 const chatsLostToUpstream = ({ view, cases }: Match): readonly JudgedCase[] =>
   cases
-    .filter((testCase) => isChat(testCase) && failed(testCase) && servedNode(testCase) === undefined)
-    .filter((chat) => hasData(chat, 'servedRaw') || (failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat)));
+    .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
+    .filter(
+      (chat) => hasDataField(chat, 'servedRaw') || (failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat)),
+    );
 
 /** The accepted probability that a node with a larger share of the traffic served none of the requests by chance. */
 const CHANCE_OF_MISSING_NODE = 0.05;
 
 /** Returns an upper bound, in percent, for the traffic share of a node that served none of the requests. */
 function maxTrafficPercent(failures: readonly JudgedCase[]): number | undefined {
-  const requests = highest(failures, 'requests');
+  const requests = highestValue(failures, 'requests');
   if (requests === undefined) return undefined;
   // Solves (1 - share) ** requests = CHANCE_OF_MISSING_NODE.
   const share = 1 - CHANCE_OF_MISSING_NODE ** (1 / Math.max(1, requests));
@@ -61,10 +74,10 @@ export const balancerKeepsDeadNode = {
   detect: {
     component: 'balancer',
     codes: ['unknown-upstream'],
-    where: (testCase) => count(testCase, 'failed') > 0,
+    where: (testCase) => dataNumber(testCase, 'failed') > 0,
     explains: chatsLostToUpstream,
     facts: (match) => [
-      fact`${listed(match.failures, 'failed')} of ${listed(match.failures, 'of')} requests through the balancer failed`,
+      factIfDefined`${joinDistinct(match.failures, 'failed')} of ${joinDistinct(match.failures, 'of')} requests through the balancer failed`,
       ...upstreamFacts(match),
     ],
   },
@@ -83,7 +96,7 @@ export const balancerUsesUnknownUpstream = {
   detect: {
     component: 'balancer',
     codes: ['unknown-upstream'],
-    where: (testCase) => count(testCase, 'failed') === 0,
+    where: (testCase) => dataNumber(testCase, 'failed') === 0,
     explains: chatsLostToUpstream,
     facts: upstreamFacts,
     next: probeEveryUpstream,
@@ -93,7 +106,7 @@ export const balancerUsesUnknownUpstream = {
     'new-node': {
       // The upstream behaves like a node of this cluster: it responds as they do, and fails only the chats that they fail too.
       when: (match) =>
-        match.failures.some((testCase) => flag(testCase, 'respondAsNodes')) &&
+        match.failures.some((testCase) => dataFlag(testCase, 'respondAsNodes')) &&
         chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),
       suspects: () => [settingSuspect('nodes')],
       title: 'The cluster file does not declare the node {upstreams}',
@@ -129,15 +142,15 @@ export const balancerMissesNode = {
     comparable: (testCase, view) => !isOnUnreachableNode(view, testCase),
     suspects: ({ suspects }) => [balancerSuspect, ...suspects],
     facts: ({ failures }) => [
-      fact`none of ${listed(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
-      fact`if the responses identify their nodes correctly, it gets less than ${maxTrafficPercent(failures)} % of the requests`,
+      factIfDefined`none of ${joinDistinct(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
+      factIfDefined`if the responses identify their nodes correctly, it gets less than ${maxTrafficPercent(failures)} % of the requests`,
     ],
     next: probeEveryUpstream,
   },
   variants: {
     // The cluster file says explicitly that this node is no standby, so it must get traffic.
     declared: {
-      when: someFailureHas('standby', false),
+      when: someFailureHasData('standby', false),
       severity: 'error',
       firstCheck: "Compare the balancer's list of upstreams with the cluster file: is {suspect} listed, and not marked down?",
     },

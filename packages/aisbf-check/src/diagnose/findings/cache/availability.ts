@@ -1,14 +1,23 @@
-import { casesOf, dataIs, hasErrorClass, isChat, isOfCheck, map, nodesOf, numberIn } from '../../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataFieldIs,
+  dataObject,
+  hasErrorClass,
+  isChat,
+  isOfCheck,
+  numberAtKey,
+  probedNodesOf,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { fact, factIf, inSeconds, listed, quantity } from '../../describe/fact-text.js';
+import { factIf, factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../describe/fact-text.js';
 import { storeErrors, storeMessages } from '../../describe/store-text.js';
-import { isBlocked } from '../../facts/consequences.js';
-import { lateForStore, unresponsiveStoreOf, untestedCache, waitingForStore } from '../../facts/look-ups.js';
+import { isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { cacheCasesBlockedByRedis, casesDelayedByStore, casesDelayedOrBlockedByStore, unresponsiveStoreOf } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';
-import { isAccessError, isRedisClusterError, storeSaid } from '../../facts/store-errors.js';
+import { isAccessError, isRedisClusterError, storeErrorMatches } from '../../facts/store-errors.js';
 import type { FindingDefinition, Wording } from '../definition.js';
-import { runRedisCli } from '../next-commands.js';
-import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
+import { suggestRedisCli } from '../next-commands.js';
+import { hasRedisFailurePattern, isCacheMiss, isRedisHealth } from './redis-cases.js';
 
 // Defines the findings for a shared Redis that is unreachable or slow. A finding is a diagnosed problem, which is derived from the results of
 // a run's test cases (`view`). In its titles, "here" is the machine that runs the checks, as opposed to the nodes.
@@ -41,24 +50,24 @@ const needsRedis = ({ seen: observations }: RunView, { verdict: result }: Judged
 
 /** True if requests are late on every node and over several providers. `casesDelayedByStore` returns the test cases that a store's outage delayed. */
 function isLateEverywhere(view: RunView): boolean {
-  const late = lateForStore(view);
+  const late = casesDelayedByStore(view);
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
-  return countDistinct('provider') > 1 && countDistinct('node') === nodesOf(view).length;
+  return countDistinct('provider') > 1 && countDistinct('node') === probedNodesOf(view).length;
 }
 
 /** Returns a line of evidence if the nodes, too, seem to wait for Redis. */
 function waitingNodesFact(view: RunView): string | undefined {
-  const late = lateForStore(view);
+  const late = casesDelayedByStore(view);
   return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'listings of models'} are late or unanswered: nodes wait for Redis`);
 }
 
 /** Compares the duration of the chats that ran during a stall of Redis with that of the other chats. */
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
   // The result's data has `chatsMs: { met, others }`: the duration of the chats that met a stall, and that of the others.
-  const stalledChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'met');
-  const otherChatsMs = (testCase: JudgedCase) => numberIn(map(testCase, 'chatsMs'), 'others');
+  const stalledChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'met');
+  const otherChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'others');
   const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);
-  return fact`chats that met a stall took ${listed(stalled, stalledChatsMs)} ms, others ${listed(stalled, otherChatsMs)} ms`;
+  return factIfDefined`chats that met a stall took ${joinDistinct(stalled, stalledChatsMs)} ms, others ${joinDistinct(stalled, otherChatsMs)} ms`;
 }
 
 export const cacheUnreachable = {
@@ -75,12 +84,12 @@ export const cacheUnreachable = {
       unresponsiveStoreOf(testCase) === 'redis' && isOfCheck(testCase, 'redis-health', 'shared-cache', 'prefix-isolation'),
     explains: ({ view }) => [
       // Without Redis, its clock cannot be read and the cache cannot be tested, and requests to the nodes are late or get no response.
-      ...casesOf(view, 'clock-skew').filter(({ cell }) => cell.part === 'redis'),
-      ...untestedCache(view).filter(isBlocked),
-      ...waitingForStore(view),
+      ...casesOfCheck(view, 'clock-skew').filter(({ cell }) => cell.part === 'redis'),
+      ...cacheCasesBlockedByRedis(view).filter(isBlockedByOtherFailure),
+      ...casesDelayedOrBlockedByStore(view),
     ],
-    facts: ({ view, failures }) => [fact`probes of Redis failed: ${storeErrors(failures)}`, waitingNodesFact(view)],
-    next: runRedisCli('PING'),
+    facts: ({ view, failures }) => [factIfDefined`probes of Redis failed: ${storeErrors(failures)}`, waitingNodesFact(view)],
+    next: suggestRedisCli('PING'),
   },
   variants: {
     intermittent: {
@@ -93,14 +102,14 @@ export const cacheUnreachable = {
         where: isRedisHealth,
         explains: ({ view, cases }) => [
           ...cases.filter((testCase) => isCacheMiss(testCase) || (timedOut(testCase) && needsRedis(view, testCase))),
-          ...lateForStore(view),
-          ...untestedCache(view),
+          ...casesDelayedByStore(view),
+          ...cacheCasesBlockedByRedis(view),
         ],
         facts: ({ failures }) => [
-          fact`${listed(failures, 'refused')} of ${listed(failures, 'tried')} probes of Redis lost their connection: ${listed(failures, 'words')}`,
+          factIfDefined`${joinDistinct(failures, 'refused')} of ${joinDistinct(failures, 'tried')} probes of Redis lost their connection: ${joinDistinct(failures, 'words')}`,
           'it responded in between',
         ],
-        next: runRedisCli('INFO clients'),
+        next: suggestRedisCli('INFO clients'),
       },
     },
     'times-out': {
@@ -108,7 +117,7 @@ export const cacheUnreachable = {
       title: 'The shared Redis times out',
     },
     'from-here': {
-      when: ({ view }) => lateForStore(view).length === 0,
+      when: ({ view }) => casesDelayedByStore(view).length === 0,
       title: 'The shared Redis is unreachable from here',
       likely: UNREACHABLE_CAUSES,
     },
@@ -118,20 +127,21 @@ export const cacheUnreachable = {
     },
     cluster: {
       when: ({ failures }) => failures.some(isRedisClusterError),
-      next: runRedisCli('CLUSTER INFO'),
+      next: suggestRedisCli('CLUSTER INFO'),
       title: 'The shared Redis is a Redis Cluster and rejects commands',
       firstCheck:
         'Run `redis-cli CLUSTER INFO`. AISBF cannot use a Redis Cluster: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'connection-limit': {
-      when: ({ failures }) => failures.some((testCase) => storeSaid(testCase, /max number of clients/)),
+      when: ({ failures }) => failures.some((testCase) => storeErrorMatches(testCase, /max number of clients/)),
       title: 'The shared Redis accepts no more connections',
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
     'in-part': {
       // Redis refused connections, and failed only for some probes, in separate outages, or for every nth probe.
       when: ({ view, failures }) =>
-        failures.some((testCase) => hasErrorClass(testCase, 'store-refused')) && redisFailsIn(view, 'some', 'outages', 'every-nth'),
+        failures.some((testCase) => hasErrorClass(testCase, 'store-refused')) &&
+        hasRedisFailurePattern(view, 'some', 'outages', 'every-nth'),
       title: 'The shared Redis is intermittently unreachable',
     },
     'rejects-everybody': {
@@ -141,14 +151,14 @@ export const cacheUnreachable = {
       detect: {
         component: 'redis',
         // Redis rejected the credentials or the TLS settings in redis.url. Late chats everywhere suggest that it rejects the nodes too.
-        where: (testCase) => isAccessError(testCase, 'store-rejected', 'store-tls') && dataIs(testCase, 'setting', 'redis.url'),
+        where: (testCase) => isAccessError(testCase, 'store-rejected', 'store-tls') && dataFieldIs(testCase, 'setting', 'redis.url'),
         when: ({ view }) => isLateEverywhere(view),
-        explains: ({ view }) => [...untestedCache(view), ...waitingForStore(view)],
+        explains: ({ view }) => [...cacheCasesBlockedByRedis(view), ...casesDelayedOrBlockedByStore(view)],
         facts: ({ failures }) => [
-          fact`Redis said: ${storeMessages(failures)}`,
+          factIfDefined`Redis said: ${storeMessages(failures)}`,
           'chats are late on every node and over several providers, as when nodes wait for Redis',
         ],
-        next: runRedisCli('PING'),
+        next: suggestRedisCli('PING'),
       },
     },
   },
@@ -173,12 +183,12 @@ export const cacheRespondsLate = {
     component: 'redis',
     codes: ['responds-late'],
     where: isRedisHealth,
-    explains: ({ view }) => [...lateForStore(view), ...untestedCache(view)],
+    explains: ({ view }) => [...casesDelayedByStore(view), ...cacheCasesBlockedByRedis(view)],
     facts: ({ failures }) => [
-      fact`${listed(failures, 'late')} of ${quantity(failures, 'replies', 'reply')} were late within ${inSeconds(failures, 'forMs', 1)} s, the slowest took ${listed(failures, 'longestMs')} ms`,
-      fact`meanwhile nodes and MySQL responded within ${listed(failures, 'othersMs')} ms`,
+      factIfDefined`${joinDistinct(failures, 'late')} of ${highestWithUnit(failures, 'replies', 'reply')} were late within ${highestInSeconds(failures, 'forMs', 1)} s, the slowest took ${joinDistinct(failures, 'longestMs')} ms`,
+      factIfDefined`meanwhile nodes and MySQL responded within ${joinDistinct(failures, 'othersMs')} ms`,
       stalledChatsFact(failures),
     ],
-    next: runRedisCli('--latency-history -i 5'),
+    next: suggestRedisCli('--latency-history -i 5'),
   },
 } as const satisfies FindingDefinition;

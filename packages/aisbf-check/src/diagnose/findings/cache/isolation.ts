@@ -1,6 +1,6 @@
-import { failsWith, flag, map, text } from '../../../judge/result-queries.js';
-import { counted, distinctValues, fact, fromFailures, listed } from '../../describe/fact-text.js';
-import { scanKeys } from '../../describe/follow-up.js';
+import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../describe/fact-text.js';
+import { scanKeysCommand } from '../../describe/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for cache keys that environments or users share by mistake.
@@ -10,7 +10,7 @@ import type { FindingDefinition, Match } from '../definition.js';
 
 /** Returns the key prefixes in Redis that no environment declares. */
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
-  distinctValues(failures, (testCase) => Object.keys(map(testCase, 'prefixes')));
+  distinctValues(failures, (testCase) => Object.keys(dataObject(testCase, 'prefixes')));
 
 export const prefixSharedWithEnvironment = {
   id: 'prefix-shared-with-environment',
@@ -26,8 +26,10 @@ export const prefixSharedWithEnvironment = {
     codes: ['writes-into-ours'],
     explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
     facts({ failures }) {
-      const environment = listed(failures, (testCase) => text(testCase, 'environment') ?? testCase.cell.part);
-      return [fact`an entry written through ${environment} appeared under ${listed(failures, 'prefix')}, which is our prefix`];
+      const environment = joinDistinct(failures, (testCase) => dataString(testCase, 'environment') ?? testCase.cell.part);
+      return [
+        factIfDefined`an entry written through ${environment} appeared under ${joinDistinct(failures, 'prefix')}, which is our prefix`,
+      ];
     },
   },
 } as const satisfies FindingDefinition;
@@ -43,7 +45,9 @@ export const prefixesOverlap = {
   detect: {
     component: 'environment',
     codes: ['prefixes-overlap'],
-    facts: ({ failures }) => [fact`ours: ${listed(failures, 'ours')}; theirs: ${listed(failures, 'theirs')}: one contains the other`],
+    facts: ({ failures }) => [
+      factIfDefined`ours: ${joinDistinct(failures, 'ours')}; theirs: ${joinDistinct(failures, 'theirs')}: one contains the other`,
+    ],
   },
 } as const satisfies FindingDefinition;
 
@@ -76,12 +80,15 @@ export const strayKeys = {
     component: 'redis',
     codes: ['stray-keys'],
     facts({ failures }) {
-      const withDefaultPrefix = failures.filter((testCase) => flag(testCase, 'isDefault'));
-      return [fact`keys by prefix: ${listed(failures, 'prefixes')}`, fact`${listed(withDefaultPrefix, 'default')} is the default prefix`];
+      const withDefaultPrefix = failures.filter((testCase) => dataFlag(testCase, 'isDefault'));
+      return [
+        factIfDefined`keys by prefix: ${joinDistinct(failures, 'prefixes')}`,
+        factIfDefined`${joinDistinct(withDefaultPrefix, 'default')} is the default prefix`,
+      ];
     },
-    next: (match) => scanKeys(match.view, fact`${strayPrefixes(match)[0]}*` ?? ''),
+    next: (match) => scanKeysCommand(match.view, factIfDefined`${strayPrefixes(match)[0]}*` ?? ''),
   },
-  values: { count: (match) => counted(strayPrefixes(match)) },
+  values: { count: (match) => countText(strayPrefixes(match)) },
   variants: {
     'one-prefix': {
       when: (match) => strayPrefixes(match).length === 1,
@@ -105,8 +112,8 @@ export const tenantsShareResponses = {
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          fact`${text(testCase, 'username')} has a ${text(testCase, 'kind')} ${text(testCase, 'id')}, and got the response to another user's chat over ${testCase.cell.route}`,
+          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat over ${testCase.cell.route}`,
       ),
   },
-  values: { users: fromFailures('username') },
+  values: { users: listFromFailures('username') },
 } as const satisfies FindingDefinition;

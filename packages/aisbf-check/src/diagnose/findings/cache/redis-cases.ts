@@ -1,7 +1,7 @@
 import { failedWith, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
-import { patternAt } from '../../facts/failure-patterns.js';
+import { failurePatternAt } from '../../facts/failure-patterns.js';
 
 // Predicates that the findings about Redis share.
 
@@ -10,7 +10,7 @@ export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCa
 export const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');
 
 /** True if the failed probes of Redis follow one of these patterns, such as outages. */
-export function redisFailsIn(view: RunView, ...patterns: readonly PatternName[]): boolean {
-  const pattern = patternAt(view, 'store', 'redis');
+export function hasRedisFailurePattern(view: RunView, ...patterns: readonly PatternName[]): boolean {
+  const pattern = failurePatternAt(view, 'store', 'redis');
   return pattern !== undefined && patterns.includes(pattern);
 }

@@ -1,13 +1,22 @@
-import { casesOf, failedWith, failsWith, flag, hasData, map, passed, text } from '../../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataFlag,
+  dataObject,
+  dataString,
+  failedWith,
+  failsWith,
+  hasDataField,
+  isPassedCase,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { counted, fact, fromFailures, listed, nodeNames, reasonsOf } from '../../describe/fact-text.js';
-import { scanKeys } from '../../describe/follow-up.js';
+import { countText, factIfDefined, joinDistinct, listFromFailures, nodeNames, reasonsOf } from '../../describe/fact-text.js';
+import { scanKeysCommand } from '../../describe/follow-up.js';
 import { isCacheRead, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { hasOneNode } from '../../facts/node-of-case.js';
 import { isRedisLosingKeys } from '../../facts/store-errors.js';
 import { nodeSuspect, settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { cacheReads } from '../effects.js';
+import { affectedCacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
 // Defines the findings for nodes that do not use the shared response cache as declared.
@@ -23,15 +32,15 @@ const RESPONSE_PREFIX_CHECK =
 const responsePrefixSuspect = settingSuspect('response_cache.redis_key_prefix');
 
 const someNodeWritesCorrectly = (view: RunView): boolean =>
-  casesOf(view, 'shared-cache').some((testCase) => testCase.cell.part === 'write' && passed(testCase));
+  casesOfCheck(view, 'shared-cache').some((testCase) => testCase.cell.part === 'write' && isPassedCase(testCase));
 
 const missedReads = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isCacheRead).filter(isFailedOrBlocked);
 
 /** True if the undeclared keys that the test case `strays` found lie under the prefix where the test case `write` found its entry. */
 function areWrittenBy(write: JudgedCase, strays: JudgedCase): boolean {
-  const found = text(write, 'foundUnder');
+  const found = dataString(write, 'foundUnder');
   const isRelated = (prefix: string): boolean => found !== undefined && (prefix.startsWith(found) || found.startsWith(prefix));
-  return (flag(write, 'isDefault') && flag(strays, 'isDefault')) || Object.keys(map(strays, 'prefixes')).some(isRelated);
+  return (dataFlag(write, 'isDefault') && dataFlag(strays, 'isDefault')) || Object.keys(dataObject(strays, 'prefixes')).some(isRelated);
 }
 
 /** A node that writes under another prefix also causes undeclared keys in Redis, and cache misses. */
@@ -45,8 +54,8 @@ function lifetimeFacts({ failures }: Match): readonly (string | undefined)[] {
   const tooLong = failures.filter(failsWith('ttl-too-long'));
   const endless = failures.filter(failsWith('ttl-missing'));
   return [
-    fact`entries live ${listed(tooLong, 'ttl')} s; the declared limit is ${listed(tooLong, 'max')} s`,
-    fact`entries live without expiry; the declared limit is ${listed(endless, 'max')} s`,
+    factIfDefined`entries live ${joinDistinct(tooLong, 'ttl')} s; the declared limit is ${joinDistinct(tooLong, 'max')} s`,
+    factIfDefined`entries live without expiry; the declared limit is ${joinDistinct(endless, 'max')} s`,
   ];
 }
 
@@ -65,7 +74,7 @@ export const noNodeUsesTheCache = {
     when: ({ view, cases, nodes }) =>
       nodes.length > 1 && !isRedisLosingKeys(view) && !cases.some(failsWith('key-elsewhere')) && !someNodeWritesCorrectly(view),
     explains: missedReads,
-    facts: ({ nodes }) => [fact`entries written through ${counted(nodes, 'node')} are not in the declared Redis`],
+    facts: ({ nodes }) => [factIfDefined`entries written through ${countText(nodes, 'node')} are not in the declared Redis`],
   },
   variants: {
     declared: {
@@ -90,10 +99,10 @@ export const nodeUsesAnotherCache = {
     component: 'node',
     codes: ['key-elsewhere', 'key-nowhere'],
     where: (testCase, view) => failedWith(testCase, 'key-elsewhere') || !isRedisLosingKeys(view),
-    explains: (match) => [...effectsOfOtherPrefix(match), ...cacheReads(match)],
+    explains: (match) => [...effectsOfOtherPrefix(match), ...affectedCacheReads(match)],
     facts: ({ failures }) => [
-      fact`an entry written through ${nodeNames(failures)} is stored under ${listed(failures, 'foundUnder')}; the declared prefix is ${listed(failures, 'expectedPrefix')}` ??
-        fact`the entry for a chat through ${nodeNames(failures)} is not in the declared Redis under the expected key`,
+      factIfDefined`an entry written through ${nodeNames(failures)} is stored under ${joinDistinct(failures, 'foundUnder')}; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}` ??
+        factIfDefined`the entry for a chat through ${nodeNames(failures)} is not in the declared Redis under the expected key`,
     ],
   },
   variants: {
@@ -120,9 +129,9 @@ export const nodeUsesAnotherCache = {
       detect: {
         component: 'redis',
         codes: ['not-served-from-cache'],
-        where: (testCase, view) => hasData(testCase, 'faultyNode') && !isRedisLosingKeys(view),
+        where: (testCase, view) => hasDataField(testCase, 'faultyNode') && !isRedisLosingKeys(view),
         suspects: faultyNode,
-        facts: ({ failures }) => [...reasonsOf(failures), listed(failures, 'otherPairs')],
+        facts: ({ failures }) => [...reasonsOf(failures), joinDistinct(failures, 'otherPairs')],
       },
     },
     'provider-state': {
@@ -133,13 +142,13 @@ export const nodeUsesAnotherCache = {
       detect: {
         component: 'redis',
         codes: ['stray-keys'],
-        where: (testCase) => hasData(testCase, 'faultyNode'),
+        where: (testCase) => hasDataField(testCase, 'faultyNode'),
         suspects: faultyNode,
         facts: ({ failures }) => [
-          fact`two chats through ${listed(failures, 'faultyNode')} each read a key under ${listed(failures, 'prefix')}, which was idle before`,
+          factIfDefined`two chats through ${joinDistinct(failures, 'faultyNode')} each read a key under ${joinDistinct(failures, 'prefix')}, which was idle before`,
           reasonsOf(failures).join(', '),
         ],
-        next: ({ view, failures }) => scanKeys(view, fact`${listed(failures, 'prefix')}*` ?? ''),
+        next: ({ view, failures }) => scanKeysCommand(view, factIfDefined`${joinDistinct(failures, 'prefix')}*` ?? ''),
       },
     },
   },
@@ -160,7 +169,7 @@ export const responseCacheNotInMysql = {
   detect: {
     component: 'node',
     codes: ['cached-in-redis'],
-    facts: ({ failures }) => [fact`entries written through ${nodeNames(failures)} are in the declared Redis`],
+    facts: ({ failures }) => [factIfDefined`entries written through ${nodeNames(failures)} are in the declared Redis`],
   },
 } as const satisfies FindingDefinition;
 
@@ -175,16 +184,16 @@ export const responsePrefixDiffersFromFile = {
   detect: {
     component: 'cluster',
     codes: ['key-elsewhere'],
-    where: (testCase) => !flag(testCase, 'isDefault'),
-    splitBy: (testCase) => text(testCase, 'foundUnder'),
+    where: (testCase) => !dataFlag(testCase, 'isDefault'),
+    splitBy: (testCase) => dataString(testCase, 'foundUnder'),
     when: ({ view, nodes }) => nodes.length > 1 && !someNodeWritesCorrectly(view),
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,
     facts: ({ failures }) => [
-      fact`entries written through ${nodeNames(failures)} lie under ${listed(failures, 'foundUnder')}; the declared prefix is ${listed(failures, 'expectedPrefix')}`,
+      factIfDefined`entries written through ${nodeNames(failures)} lie under ${joinDistinct(failures, 'foundUnder')}; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
     ],
   },
-  values: { expectedPrefix: fromFailures('expectedPrefix') },
+  values: { expectedPrefix: listFromFailures('expectedPrefix') },
 } as const satisfies FindingDefinition;
 
 export const responsePrefixIsDefault = {
@@ -199,16 +208,16 @@ export const responsePrefixIsDefault = {
   detect: {
     component: 'cluster',
     codes: ['key-elsewhere'],
-    where: (testCase) => flag(testCase, 'isDefault'),
+    where: (testCase) => dataFlag(testCase, 'isDefault'),
     when: ({ view }) => !someNodeWritesCorrectly(view),
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,
     facts: ({ failures }) => [
-      fact`entries written through ${nodeNames(failures)} lie under ${listed(failures, 'foundUnder')}, the default; the declared prefix is ${listed(failures, 'expectedPrefix')}`,
+      factIfDefined`entries written through ${nodeNames(failures)} lie under ${joinDistinct(failures, 'foundUnder')}, the default; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
       'every other environment that leaves it at the default shares these entries',
     ],
   },
-  values: { expectedPrefix: fromFailures('expectedPrefix') },
+  values: { expectedPrefix: listFromFailures('expectedPrefix') },
   variants: {
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: ({ nodes }) => [nodes.map(nodeSuspect)] },
   },
@@ -253,7 +262,7 @@ export const nodeCacheTtlDiffers = {
         component: 'node',
         codes: ['ttl-too-short'],
         facts: ({ failures }) => [
-          fact`entries written through ${nodeNames(failures)} live ${listed(failures, 'ttl')} s, those of other nodes ${listed(failures, 'usual')} s`,
+          factIfDefined`entries written through ${nodeNames(failures)} live ${joinDistinct(failures, 'ttl')} s, those of other nodes ${joinDistinct(failures, 'usual')} s`,
         ],
       },
     },

@@ -1,11 +1,11 @@
-import { casesOf, count, dataIs, failedWith, failsWith, text } from '../../../judge/result-queries.js';
+import { casesOfCheck, dataFieldIs, dataNumber, dataString, failedWith, failsWith } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { fact, inSeconds, listed, quantity } from '../../describe/fact-text.js';
-import { untestedCache } from '../../facts/look-ups.js';
+import { factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../describe/fact-text.js';
+import { cacheCasesBlockedByRedis } from '../../facts/look-ups.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { someFailureHas } from '../match-queries.js';
-import { runRedisCli } from '../next-commands.js';
-import { isCacheMiss, redisFailsIn } from './redis-cases.js';
+import { someFailureHasData } from '../match-queries.js';
+import { suggestRedisCli } from '../next-commands.js';
+import { hasRedisFailurePattern, isCacheMiss } from './redis-cases.js';
 
 // Defines the findings for a shared Redis that refuses writes or loses keys.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -15,7 +15,7 @@ import { isCacheMiss, redisFailsIn } from './redis-cases.js';
 /** Returns the side effects of refused writes. Vanished keys are among them: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
-  ...untestedCache(view),
+  ...cacheCasesBlockedByRedis(view),
 ];
 
 export const cacheRefusesWrites = {
@@ -31,44 +31,44 @@ export const cacheRefusesWrites = {
     codes: ['writes-refused'],
     explains: effectsOfRefusedWrites,
     facts({ failures }) {
-      const refusing = failures.filter((testCase) => count(testCase, 'refused') > 0);
+      const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       return [
-        fact`Redis said: ${listed(failures, 'words')}`,
-        fact`${listed(refusing, 'refused')} of ${quantity(refusing, 'tried', 'write')} of this run were refused`,
+        factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`,
+        factIfDefined`${joinDistinct(refusing, 'refused')} of ${highestWithUnit(refusing, 'tried', 'write')} of this run were refused`,
       ];
     },
-    next: runRedisCli('INFO'),
+    next: suggestRedisCli('INFO'),
   },
   variants: {
     full: {
-      when: someFailureHas('cause', 'full'),
-      next: runRedisCli('INFO memory'),
+      when: someFailureHasData('cause', 'full'),
+      next: suggestRedisCli('INFO memory'),
       title: 'The shared Redis is full and refuses writes',
       firstCheck: 'Run `redis-cli INFO memory`: used_memory has reached maxmemory, and maxmemory_policy is noeviction.',
     },
     'read-only': {
-      when: someFailureHas('cause', 'read-only'),
-      next: runRedisCli('INFO replication'),
+      when: someFailureHasData('cause', 'read-only'),
+      next: suggestRedisCli('INFO replication'),
       title: 'The shared Redis is a read-only replica',
       firstCheck: 'Run `redis-cli INFO replication`: which server is the primary now, and do the nodes write to that one?',
     },
     'cannot-save': {
-      when: someFailureHas('cause', 'cannot-save'),
-      next: runRedisCli('INFO persistence'),
+      when: someFailureHasData('cause', 'cannot-save'),
+      next: suggestRedisCli('INFO persistence'),
       title: 'The shared Redis refuses writes because it cannot save to disk',
       firstCheck: 'Run `redis-cli INFO persistence`, and check space and permissions of the folder of its dump file.',
     },
     cluster: {
-      when: someFailureHas('cause', 'cluster'),
-      next: runRedisCli('CLUSTER INFO'),
+      when: someFailureHasData('cause', 'cluster'),
+      next: suggestRedisCli('CLUSTER INFO'),
       title: 'The shared Redis is a Redis Cluster, which AISBF cannot use',
       firstCheck:
         'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'in-part': {
       when: ({ view, failures }) =>
-        failures.some((testCase) => dataIs(testCase, 'cause', 'unknown')) &&
-        redisFailsIn(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
+        failures.some((testCase) => dataFieldIs(testCase, 'cause', 'unknown')) &&
+        hasRedisFailurePattern(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
       title: 'The shared Redis returns errors',
       firstCheck: 'Look for the quoted error in the log of Redis, or of the proxy in front of it.',
     },
@@ -87,10 +87,10 @@ export const cacheLacksReplicas = {
   detect: {
     component: 'redis',
     codes: ['writes-refused'],
-    where: (testCase) => text(testCase, 'words')?.includes('NOREPLICAS') === true,
+    where: (testCase) => dataString(testCase, 'words')?.includes('NOREPLICAS') === true,
     explains: effectsOfRefusedWrites,
-    facts: ({ failures }) => [fact`Redis said: ${listed(failures, 'words')}`],
-    next: runRedisCli('INFO replication'),
+    facts: ({ failures }) => [factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`],
+    next: suggestRedisCli('INFO replication'),
   },
 } as const satisfies FindingDefinition;
 
@@ -106,22 +106,22 @@ export const cacheLosesKeys = {
     component: 'redis',
     codes: ['keys-vanish'],
     explains({ view, failures, cases }) {
-      const hasRestarted = failures.some((testCase) => dataIs(testCase, 'cause', 'restarted'));
+      const hasRestarted = failures.some((testCase) => dataFieldIs(testCase, 'cause', 'restarted'));
       return [
         ...cases.filter(isCacheMiss),
-        ...untestedCache(view),
-        ...(hasRestarted ? casesOf(view, 'redis-health').filter(failsWith('connection-lost')) : []),
+        ...cacheCasesBlockedByRedis(view),
+        ...(hasRestarted ? casesOfCheck(view, 'redis-health').filter(failsWith('connection-lost')) : []),
       ];
     },
     facts: ({ failures }) => [
-      fact`${quantity(failures, 'gone', 'key')} vanished within ${inSeconds(failures, 'forMs', 1)} s, the first ${inSeconds(failures, 'firstAfterMs', 1)} s after it was written`,
+      factIfDefined`${highestWithUnit(failures, 'gone', 'key')} vanished within ${highestInSeconds(failures, 'forMs', 1)} s, the first ${highestInSeconds(failures, 'firstAfterMs', 1)} s after it was written`,
     ],
-    next: runRedisCli('INFO commandstats'),
+    next: suggestRedisCli('INFO commandstats'),
   },
   variants: {
     emptied: {
-      when: someFailureHas('cause', 'emptied'),
-      next: runRedisCli('CLIENT LIST'),
+      when: someFailureHasData('cause', 'emptied'),
+      next: suggestRedisCli('CLIENT LIST'),
       title: 'The shared Redis loses keys while a client sends FLUSHDB or FLUSHALL',
       likely: [
         {
@@ -136,14 +136,14 @@ export const cacheLosesKeys = {
       firstCheck: 'Run `redis-cli CLIENT LIST`: it names the address, database number and last command of every client.',
     },
     evicted: {
-      when: someFailureHas('cause', 'evicted'),
-      next: runRedisCli('INFO memory'),
+      when: someFailureHasData('cause', 'evicted'),
+      next: suggestRedisCli('INFO memory'),
       title: 'The shared Redis evicts keys before they expire',
       firstCheck: 'Run `redis-cli INFO memory`: compare used_memory with maxmemory, and find whose keys fill it.',
     },
     restarted: {
-      when: someFailureHas('cause', 'restarted'),
-      next: runRedisCli('INFO server'),
+      when: someFailureHasData('cause', 'restarted'),
+      next: suggestRedisCli('INFO server'),
       title: 'The shared Redis restarts and loses its keys',
       firstCheck: 'Read the log of Redis: why did it restart, and is persistence on?',
     },

@@ -1,15 +1,15 @@
-import { dataIs, failedWith, hasErrorClass, isNodesOwnError, text } from '../../../judge/result-queries.js';
+import { dataFieldIs, dataString, failedWith, hasErrorClass, isNodesOwnError } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { ErrorClass } from '../../../model/observation.js';
-import { counted, fact, fromFailures, listed, listedWithAnd, nodeNames } from '../../describe/fact-text.js';
+import { countText, factIfDefined, joinDistinct, joinDistinctWithAnd, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { failedLookUpsFact, storeMessages } from '../../describe/store-text.js';
-import { effectsOfFailedLookUps, failedLookUps, isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
-import { isAccessError, isMysqlServing, isRedisClusterError, storeNameOf, storeSaid } from '../../facts/store-errors.js';
-import { everything, mysqlSuspect, nodesAccountSuspect, settingSuspect } from '../../facts/suspects.js';
+import { effectsOfFailedDbLookups, failedDatabaseLookups, isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
+import { isAccessError, isMysqlServing, isRedisClusterError, storeErrorMatches, storeNameOf } from '../../facts/store-errors.js';
+import { mysqlSuspect, nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import type { Detection, Explanation, FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
-import { runDoctor } from '../next-commands.js';
-import { isNodesAccountRejected, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
+import { suggestDoctor } from '../next-commands.js';
+import { isNodesAccountRejected, nodesAccountProbes, unusedDatabaseDetection } from './unused-database.js';
 
 // Defines the findings for accounts that MySQL or Redis rejects, or that lack a permission.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -20,23 +20,23 @@ import { isNodesAccountRejected, nodesAccountProbes, unusedByEveryNode } from '.
 const EVERY_ACCOUNT_CHECK =
   'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
 
-const usesNodesAccount = (testCase: JudgedCase): boolean => dataIs(testCase, 'setting', 'mysql.nodesAccount');
+const usesNodesAccount = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'setting', 'mysql.nodesAccount');
 
 const isMysqlAccessError = (testCase: JudgedCase): boolean =>
-  isAccessError(testCase) && text(testCase, 'setting')?.startsWith('mysql.') === true;
+  isAccessError(testCase) && dataString(testCase, 'setting')?.startsWith('mysql.') === true;
 
 const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCase, 'store-rejected', 'store-tls');
 
 /** True if MySQL rejects this tool's login too, and ran no statement. 2 accounts do not break at once, so the server must have changed. */
 const rejectsEveryAccount = (view: RunView): boolean =>
-  view.cells.some((testCase) => isLoginRejected(testCase) && dataIs(testCase, 'setting', 'mysql.url')) && !isMysqlServing(view);
+  view.cells.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url')) && !isMysqlServing(view);
 
 const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
   cases.filter((testCase) => isErrorOfEveryNode(view, testCase) || failedWith(testCase, 'usage-not-written'));
 
 /** The test cases whose error messages the facts of `nodes-account-rejected` quote. */
 function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
-  if (suspects.includes(everything)) return nodesAccountProbes(view);
+  if (suspects.includes(wholeClusterSuspect)) return nodesAccountProbes(view);
   return rejectsEveryAccount(view) ? view.cells.filter(isMysqlAccessError) : failures;
 }
 
@@ -45,15 +45,15 @@ function demandsTls(view: RunView, testCase: JudgedCase): boolean {
   // For a MySQL error, `basis.status` holds the server's error number.
   const hasErrorNumber = testCase.basis?.status !== undefined;
   const isAcceptedOverTls = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber && view.ctx.cluster.mysql?.tls === undefined;
-  return isAcceptedOverTls || storeSaid(testCase, /insecure transport/);
+  return isAcceptedOverTls || storeErrorMatches(testCase, /insecure transport/);
 }
 
 /** The parts of a detection that several variants about the nodes' account share. */
 const rejectedNodesAccount: Explanation = {
   suspects: () => [nodesAccountSuspect],
-  explains: ({ view }) => effectsOfFailedLookUps(view),
-  facts: ({ view, failures }) => [fact`MySQL said: ${storeMessages(failures)}`, failedLookUpsFact(view)],
-  next: runDoctor,
+  explains: ({ view }) => effectsOfFailedDbLookups(view),
+  facts: ({ view, failures }) => [factIfDefined`MySQL said: ${storeMessages(failures)}`, failedLookUpsFact(view)],
+  next: suggestDoctor,
   comparedWith: 'same-checks',
 };
 
@@ -63,10 +63,10 @@ const accessDenied = (errorClass: ErrorClass): Detection => ({
   where: (testCase) => isAccessError(testCase, errorClass),
   splitBy: storeNameOf,
   facts: ({ failures }) => [
-    fact`${listed(failures, storeNameOf)} said: ${storeMessages(failures)}`,
-    fact`${counted(failures, 'test case')} with ${listedWithAnd(failures, 'setting')} could not be evaluated; this says nothing about the cluster`,
+    factIfDefined`${joinDistinct(failures, storeNameOf)} said: ${storeMessages(failures)}`,
+    factIfDefined`${countText(failures, 'test case')} with ${joinDistinctWithAnd(failures, 'setting')} could not be evaluated; this says nothing about the cluster`,
   ],
-  next: runDoctor,
+  next: suggestDoctor,
 });
 
 const isAboutRedis = ({ failures }: Match): boolean => failures.some((testCase) => storeNameOf(testCase) === 'Redis');
@@ -90,10 +90,10 @@ export const nodesAccountRejected = {
   detect: {
     component: 'mysql',
     where: (testCase) => isAccessError(testCase) && usesNodesAccount(testCase),
-    when: ({ view }) => failedLookUps(view).length > 0,
+    when: ({ view }) => failedDatabaseLookups(view).length > 0,
     ...rejectedNodesAccount,
   },
-  values: { tables: fromFailures('tables') },
+  values: { tables: listFromFailures('tables') },
   variants: {
     'cannot-write': {
       title: 'MySQL denies writes to the account that the nodes use',
@@ -104,18 +104,18 @@ export const nodesAccountRejected = {
         codes: ['nodes-cannot-write'],
         when: (match) => failedWrites(match).length > 0,
         ...rejectedNodesAccount,
-        explains: (match) => [...failedWrites(match), ...effectsOfFailedLookUps(match.view)],
+        explains: (match) => [...failedWrites(match), ...effectsOfFailedDbLookups(match.view)],
       },
     },
     'every-account': {
       when: ({ view }) => rejectsEveryAccount(view),
       suspects: () => [mysqlSuspect],
-      explains: ({ view, cases }) => [...cases.filter(isMysqlAccessError), ...effectsOfFailedLookUps(view)],
+      explains: ({ view, cases }) => [...cases.filter(isMysqlAccessError), ...effectsOfFailedDbLookups(view)],
       facts({ view, cases }) {
         const rejections = cases.filter(isMysqlAccessError);
         return [
-          fact`MySQL said: ${storeMessages(rejections)}`,
-          fact`it rejects the accounts in ${listed(rejections, 'setting')} alike, as a server does that has begun to require TLS`,
+          factIfDefined`MySQL said: ${storeMessages(rejections)}`,
+          factIfDefined`it rejects the accounts in ${joinDistinct(rejections, 'setting')} alike, as a server does that has begun to require TLS`,
           failedLookUpsFact(view),
         ];
       },
@@ -130,7 +130,7 @@ export const nodesAccountRejected = {
         component: 'mysql',
         where: (testCase, view) => isMysqlAccessError(testCase) && isLoginRejected(testCase) && !isMysqlServing(view),
         when: ({ view, cases }) =>
-          usersWithoutMysql(view).length > 0 &&
+          userCasesIfNonePassed(view).length > 0 &&
           cases.some((testCase) => isErrorOfEveryNode(view, testCase)) &&
           !cases.some(usesNodesAccount),
         ...rejectedNodesAccount,
@@ -155,7 +155,7 @@ export const nodesAccountRejected = {
     'locked-or-expired': {
       refinesWhen: (match) =>
         quotedRejections(match).some(
-          (testCase) => usesNodesAccount(testCase) && storeSaid(testCase, /account is locked|password has expired/i),
+          (testCase) => usesNodesAccount(testCase) && storeErrorMatches(testCase, /account is locked|password has expired/i),
         ),
       title: 'The MySQL account of the nodes is locked or has expired',
       firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for `database.mysql_user`, then unlock the account or renew its password.',
@@ -163,12 +163,12 @@ export const nodesAccountRejected = {
     'since-restart': {
       // Nodes that cannot log in when they start fall back to files of their own.
       detect: {
-        ...unusedByEveryNode,
+        ...unusedDatabaseDetection,
         when: ({ view }) => isNodesAccountRejected(view),
         suspects: () => [nodesAccountSuspect],
         facts: ({ view, failures }) => [
-          fact`MySQL said to the account of the nodes: ${listed(nodesAccountProbes(view), 'message')}`,
-          fact`not using the shared database: ${nodeNames(failures)}`,
+          factIfDefined`MySQL said to the account of the nodes: ${joinDistinct(nodesAccountProbes(view), 'message')}`,
+          factIfDefined`not using the shared database: ${nodeNames(failures)}`,
         ],
       },
     },
@@ -185,7 +185,7 @@ export const storeCredentialsRejected = {
   firstCheck:
     'Compare user name, password and client host of {suspect} with the account in {store}. MySQL gives the same error if the account requires TLS.',
   detect: accessDenied('store-rejected'),
-  values: { store: fromFailures(storeNameOf) },
+  values: { store: listFromFailures(storeNameOf) },
   variants: {
     redis: { when: isAboutRedis, layer: 'cache', firstCheck: 'Compare user name and password of {suspect} with the account in Redis.' },
   },
@@ -203,7 +203,7 @@ export const storeDatabaseUnknown = {
   fix: 'harness',
   firstCheck: 'Compare the last part of the address in {suspect} with the databases of {store}.',
   detect: accessDenied('store-unknown-database'),
-  values: { store: fromFailures(storeNameOf) },
+  values: { store: listFromFailures(storeNameOf) },
   variants: {
     redis: { when: isAboutRedis, layer: 'cache' },
     'redis-cluster': {
@@ -228,7 +228,7 @@ export const storePermissionDenied = {
   fix: 'harness',
   firstCheck: 'Compare what the account in {suspect} may do with the list that `aisbf-check explain grants` prints.',
   detect: accessDenied('store-denied'),
-  values: { store: fromFailures(storeNameOf) },
+  values: { store: listFromFailures(storeNameOf) },
   variants: {
     redis: { when: isAboutRedis, layer: 'cache' },
     'unused-account': {
@@ -239,7 +239,7 @@ export const storePermissionDenied = {
         when: (match) => failedWrites(match).length === 0,
         ...rejectedNodesAccount,
         suspects: () => [settingSuspect('mysql.nodesAccount')],
-        facts: ({ view, failures }) => [fact`MySQL said: ${listed(failures, 'message')}`, failedLookUpsFact(view)],
+        facts: ({ view, failures }) => [factIfDefined`MySQL said: ${joinDistinct(failures, 'message')}`, failedLookUpsFact(view)],
       },
     },
   },
@@ -257,7 +257,7 @@ export const storeTlsMismatch = {
   fix: 'harness',
   firstCheck: 'Find out whether {store} requires TLS and who signed its certificate, then correct {suspect}.',
   detect: accessDenied('store-tls'),
-  values: { store: fromFailures(storeNameOf) },
+  values: { store: listFromFailures(storeNameOf) },
   variants: {
     redis: { when: isAboutRedis, layer: 'cache' },
   },

@@ -1,26 +1,26 @@
-import { casesOf, failedWith, failsWith, hasCode, hasErrorClass, isOfCheck, passed } from '../../../judge/result-queries.js';
+import { casesOfCheck, failedWith, failsWith, hasCode, hasErrorClass, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { counted, distinctValues, fact, factIf, nodeNames } from '../../describe/fact-text.js';
-import { probeIdentity } from '../../describe/follow-up.js';
+import { countText, distinctValues, factIf, factIfDefined, nodeNames } from '../../describe/fact-text.js';
+import { identityProbeCommand } from '../../describe/follow-up.js';
 import { storeErrors } from '../../describe/store-text.js';
 import { hasNode, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
-import { isBlocked, withoutPeers } from '../../facts/consequences.js';
+import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import {
-  failedLookUps,
+  casesDelayedByStore,
+  casesDelayedOrBlockedByStore,
+  failedDatabaseLookups,
   failsOrHangs,
   isErrorOfEveryNode,
   isServerError,
-  lateForStore,
   unresponsiveStoreOf,
-  usersWithoutMysql,
-  waitingForStore,
+  userCasesIfNonePassed,
 } from '../../facts/look-ups.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
-import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, storeSaid } from '../../facts/store-errors.js';
+import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, storeErrorMatches } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
-import { balancedChats, balancedReads, cacheReads } from '../effects.js';
-import { runDoctor } from '../next-commands.js';
+import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
+import { suggestDoctor } from '../next-commands.js';
 
 // Defines the findings for a MySQL server that the nodes or this machine cannot reach.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -30,14 +30,14 @@ import { runDoctor } from '../next-commands.js';
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
   // A login to the dashboard looks the account up among the users first.
-  const sessions = casesOf(view, 'dashboard-session');
+  const sessions = casesOfCheck(view, 'dashboard-session');
   return [
     ...cases.filter((testCase) => unresponsiveStoreOf(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
     ...(rejectsStatements ? cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)) : []),
-    ...usersWithoutMysql(view),
-    ...waitingForStore(view),
+    ...userCasesIfNonePassed(view),
+    ...casesDelayedOrBlockedByStore(view),
     ...cases.filter((testCase) => failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true),
-    ...sessions.filter((testCase) => failedWith(testCase, 'login-failed', 'unexpected-status') || isBlocked(testCase)),
+    ...sessions.filter((testCase) => failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase)),
   ];
 }
 
@@ -45,7 +45,7 @@ function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonl
 const serverSaid =
   (pattern: RegExp) =>
   ({ failures }: Match): boolean =>
-    failures.some((testCase) => storeSaid(testCase, pattern));
+    failures.some((testCase) => storeErrorMatches(testCase, pattern));
 
 /** A node must query its database for the token of a user, and for a made-up token too. */
 const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
@@ -60,7 +60,7 @@ const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
 const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
 
-const isUnserved = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlocked(testCase);
+const isUnserved = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlockedByOtherFailure(testCase);
 
 const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase[] =>
   failures.filter((testCase) => isOfCheck(testCase, 'identities'));
@@ -69,7 +69,7 @@ const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?
 
 function resendTokenProbe({ view, failures }: Match): string | undefined {
   const { node, identity } = userTokenProbes(view, failures)[0]?.cell ?? {};
-  return node === undefined || identity === undefined ? undefined : probeIdentity(view, node, identity);
+  return node === undefined || identity === undefined ? undefined : identityProbeCommand(view, node, identity);
 }
 
 const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
@@ -95,13 +95,16 @@ export const databaseUnreachable = {
     where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
     explains: effectsOfUnreachableDatabase,
     facts: ({ view, failures }) => [
-      fact`probes of MySQL failed: ${storeErrors(failures)}`,
-      usersWithoutMysql(view).length > 0
+      factIfDefined`probes of MySQL failed: ${storeErrors(failures)}`,
+      userCasesIfNonePassed(view).length > 0
         ? 'requests of users fail on the nodes as well'
-        : factIf(userTokenProbes(view, view.cells).some(passed), 'nodes still serve users: the link from here to MySQL may be the cause'),
-      factIf(lateForStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
+        : factIf(
+            userTokenProbes(view, view.cells).some(isPassedCase),
+            'nodes still serve users: the link from here to MySQL may be the cause',
+          ),
+      factIf(casesDelayedByStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
     ],
-    next: runDoctor,
+    next: suggestDoctor,
   },
   variants: {
     'times-out': {
@@ -109,7 +112,7 @@ export const databaseUnreachable = {
       title: 'The shared MySQL times out',
     },
     'from-here': {
-      when: ({ view }) => failedLookUps(view).length === 0,
+      when: ({ view }) => failedDatabaseLookups(view).length === 0,
       title: 'The shared MySQL is unreachable from here',
       likely: [
         {
@@ -163,21 +166,21 @@ export const nodeCannotReachDatabase = {
     where: isFailedTokenLookUp,
     when: (match) =>
       failsEveryTokenLookUp(match) &&
-      userTokenProbes(match.view, match.view.cells).some(passed) &&
+      userTokenProbes(match.view, match.view.cells).some(isPassedCase) &&
       !match.view.cells.some(isUnreachableFromHere) &&
       // The health check and the root need no database.
       !match.cases.some((testCase) => isOfCheck(testCase, 'node-health') && failedWith(testCase, 'unexpected-status')),
     explains: (match) => [
       ...match.cases.filter(isUnserved),
-      ...withoutPeers(match.view),
-      ...balancedChats(match, failsOrHangs),
-      ...balancedReads(match),
-      ...cacheReads(match),
+      ...casesWithoutPeerNodes(match.view),
+      ...affectedBalancerChats(match, failsOrHangs),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
     ],
     facts({ failures }) {
       const probes = failedTokenProbes(failures);
       return [
-        fact`${counted(probes, 'request')} for which ${nodeNames(probes)} must look up a token ended in a server error, also for a token that must be rejected`,
+        factIfDefined`${countText(probes, 'request')} for which ${nodeNames(probes)} must look up a token ended in a server error, also for a token that must be rejected`,
         'the database responds from here, and other nodes accept users',
       ];
     },
@@ -202,23 +205,23 @@ export const noNodeReachesDatabase = {
       const { view } = match;
       if (!failsEveryTokenLookUp(match)) return false;
       const lookUps = [...userTokenProbes(view, view.cells), ...view.cells.filter(isMadeUpTokenProbe)];
-      const respondsFromHere = casesOf(view, 'shared-database').some(passed) && !view.cells.some(isUnreachableFromHere);
+      const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cells.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
     combine: true,
     suspects: () => [mysqlSuspect],
     explains: (match) => [
       ...match.cases.filter(isUnserved),
-      ...withoutPeers(match.view),
+      ...casesWithoutPeerNodes(match.view),
       ...match.view.cells.filter((testCase) => (!hasNode(testCase) && isUnserved(testCase)) || failedWith(testCase, 'login-failed')),
-      ...balancedReads(match),
-      ...cacheReads(match),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
     ],
     facts({ view, failures }) {
       const probes = failedTokenProbes(failures);
       const nodes = distinctValues(probes, ({ cell }) => cell.node);
       return [
-        fact`${counted(probes, 'request')} for which a node must look up a token ended in a server error, on all of ${counted(nodes, 'node')}`,
+        factIfDefined`${countText(probes, 'request')} for which a node must look up a token ended in a server error, on all of ${countText(nodes, 'node')}`,
         declaresNodesAccount(view)
           ? "the database responds from here, also to the nodes' account"
           : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",

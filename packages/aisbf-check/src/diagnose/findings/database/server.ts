@@ -1,26 +1,26 @@
 import {
-  casesOf,
-  count,
-  dataIs,
+  casesOfCheck,
+  dataFieldIs,
+  dataFlag,
+  dataNumber,
   failsWith,
-  flag,
   hasCode,
   hasErrorClass,
   isNodesOwnError,
   isOfCheck,
-  passed,
+  isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { fact, fromFailures, listed, quantity } from '../../describe/fact-text.js';
+import { factIfDefined, highestWithUnit, joinDistinct, listFromFailures } from '../../describe/fact-text.js';
 import { failedLookUpsFact } from '../../describe/store-text.js';
 import { hasNode } from '../../facts/case-kinds.js';
-import { effectsOfFailedLookUps, failedLookUps, isLate, unresponsiveStoreOf } from '../../facts/look-ups.js';
-import { storeSaid } from '../../facts/store-errors.js';
+import { effectsOfFailedDbLookups, failedDatabaseLookups, isSlowOrTimedOut, unresponsiveStoreOf } from '../../facts/look-ups.js';
+import { storeErrorMatches } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
-import { areAllFailures, someFailureHas, someFailureIs } from '../match-queries.js';
-import { runMysql } from '../next-commands.js';
+import { areAllAmongFailures, someFailureHasCode, someFailureHasData } from '../match-queries.js';
+import { suggestSql } from '../next-commands.js';
 
 // Defines the findings for a MySQL server that is slow, locked, read-only or out of connections.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -32,28 +32,30 @@ const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, '
 /** True if the test case checks that one node uses the shared database. */
 const isNodeDatabaseProof = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
 
-const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseState(testCase) && flag(testCase, 'readOnly');
+const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseState(testCase) && dataFlag(testCase, 'readOnly');
 
 /** True if only one account hit its own limit (errors 1226 and 1203), and the server's counter shows no refused connections. */
 const isLimitOfAccount = ({ failures }: Match): boolean =>
-  failures.every((testCase) => storeSaid(testCase, /has exceeded the|'max_user_connections'/) && count(testCase, 'refused') === 0);
+  failures.every(
+    (testCase) => storeErrorMatches(testCase, /has exceeded the|'max_user_connections'/) && dataNumber(testCase, 'refused') === 0,
+  );
 
-const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => fact`MySQL said: ${listed(failures, 'message')}`;
+const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => factIfDefined`MySQL said: ${joinDistinct(failures, 'message')}`;
 
 /** Returns a line of evidence about late database lookups. The line names nodes, so it reports none unless a late request has a known node. */
 function lateLookUpsFact(view: RunView): string {
-  const late = failedLookUps(view).filter(isLate);
+  const late = failedDatabaseLookups(view).filter(isSlowOrTimedOut);
   return failedLookUpsFact(view, late.some(hasNode) ? late : []);
 }
 
 function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
   const { view, cases } = match;
   // A node writes the usage of every chat to its database, so any request can be late. Errors have another cause.
-  const late = cases.filter(isLate);
+  const late = cases.filter(isSlowOrTimedOut);
   return [
     ...late,
     ...(late.length > 0 ? blockedCases(match) : []),
-    ...(cases.some((testCase) => flag(testCase, 'stalls')) ? casesOf(view, 'node-health').filter(failsWith('pauses')) : []),
+    ...(cases.some((testCase) => dataFlag(testCase, 'stalls')) ? casesOfCheck(view, 'node-health').filter(failsWith('pauses')) : []),
   ];
 }
 
@@ -72,34 +74,36 @@ export const databaseConnectionLimit = {
     where: isDatabaseState,
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => hasErrorClass(testCase, 'store-connection-limit')),
-      ...effectsOfFailedLookUps(view),
+      ...effectsOfFailedDbLookups(view),
     ],
     facts({ view, failures }) {
-      const refusing = failures.filter((testCase) => count(testCase, 'refused') > 0);
-      const limited = failures.filter((testCase) => count(testCase, 'maxConnections') > 0);
+      const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
+      const limited = failures.filter((testCase) => dataNumber(testCase, 'maxConnections') > 0);
       return [
-        fact`${mysqlSaid(failures)} (to ${listed(failures, 'setting')})` ?? mysqlSaid(failures),
-        fact`by its own count it refused ${quantity(refusing, 'refused', 'connection')} during this run`,
-        fact`${listed(limited, 'openConnections')} connections were open at the end, of ${listed(limited, 'maxConnections')}`,
+        factIfDefined`${mysqlSaid(failures)} (to ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
+        factIfDefined`by its own count it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
+        factIfDefined`${joinDistinct(limited, 'openConnections')} connections were open at the end, of ${joinDistinct(limited, 'maxConnections')}`,
         failedLookUpsFact(view),
       ];
     },
-    next: runMysql('SELECT user, host, command, time FROM information_schema.processlist ORDER BY user, host'),
+    next: suggestSql('SELECT user, host, command, time FROM information_schema.processlist ORDER BY user, host'),
     comparedWith: 'same-checks',
   },
-  values: { setting: fromFailures('setting') },
+  values: { setting: listFromFailures('setting') },
   variants: {
     account: {
       when: isLimitOfAccount,
-      next: runMysql('SELECT user, host, max_connections, max_user_connections FROM mysql.user'),
+      next: suggestSql('SELECT user, host, max_connections, max_user_connections FROM mysql.user'),
       title: 'The MySQL account in {setting} has reached its own limit',
       firstCheck: 'Run `SHOW CREATE USER` for that account, and compare the quoted limit with the connections that its clients open.',
     },
     // Only this tool's own account is at its limit, and the nodes are not affected.
     'account-of-this-run': {
       when: (match) =>
-        isLimitOfAccount(match) && !someFailureHas('setting', 'mysql.nodesAccount')(match) && failedLookUps(match.view).length === 0,
-      suspects: ({ failures }) => [settingSuspect(listed(failures, 'setting') ?? '')],
+        isLimitOfAccount(match) &&
+        !someFailureHasData('setting', 'mysql.nodesAccount')(match) &&
+        failedDatabaseLookups(match.view).length === 0,
+      suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
       explains: ({ cases }) =>
         cases.filter(
           (testCase) =>
@@ -132,18 +136,18 @@ export const databaseInterruptsNodes = {
       ),
       ...match.cases.filter(failsWith('usage-not-written', 'usage-lost')),
       ...blockedCases(match),
-      ...effectsOfFailedLookUps(match.view),
+      ...effectsOfFailedDbLookups(match.view),
     ],
     comparedWith: 'same-checks',
   },
   variants: {
     'time-limit': {
-      when: someFailureIs('statements-aborted'),
+      when: someFailureHasCode('statements-aborted'),
       title: 'MySQL aborts statements at their time limit, and nodes fail',
       firstCheck: "Compare `max_statement_time` (MySQL: `max_execution_time`), also of the nodes' account, with the slow query log.",
     },
     restarted: {
-      when: someFailureIs('restarted'),
+      when: someFailureHasCode('restarted'),
       title: 'The shared MySQL restarted during the run',
       firstCheck: 'Read the error log of MySQL for the reason: out of memory, a crash, maintenance. Then run again.',
     },
@@ -166,17 +170,18 @@ export const databaseReadOnly = {
     where: isDatabaseState,
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => isNodeDatabaseProof(testCase) || hasErrorClass(testCase, 'store-read-only')),
-      ...effectsOfFailedLookUps(view),
+      ...effectsOfFailedDbLookups(view),
     ],
     facts: ({ view, failures }) => [mysqlSaid(failures), failedLookUpsFact(view)],
-    next: runMysql('SELECT @@hostname, @@read_only', 'mysql.url'),
+    next: suggestSql('SELECT @@hostname, @@read_only', 'mysql.url'),
     comparedWith: 'same-checks',
   },
   variants: {
     replica: {
       // The test that sends a chat (`spends`) found its usage row. A row that arrives in a read-only server must have been replicated.
-      when: ({ view }) => casesOf(view, 'shared-database').some((testCase) => dataIs(testCase, 'rung', 'spends') && passed(testCase)),
-      suspects: ({ failures }) => [settingSuspect(listed(failures, 'setting') ?? '')],
+      when: ({ view }) =>
+        casesOfCheck(view, 'shared-database').some((testCase) => dataFieldIs(testCase, 'rung', 'spends') && isPassedCase(testCase)),
+      suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
       facts: ({ view, failures }) => [
         mysqlSaid(failures),
         'usage rows of the nodes arrive there: they write to another server, which it follows',
@@ -193,10 +198,10 @@ export const databaseReadOnly = {
       detect: {
         component: 'mysql',
         codes: ['usage-not-written'],
-        when: (match) => match.cases.some(isReadOnlyServer) && areAllFailures(match, match.cases.filter(isNodeDatabaseProof)),
+        when: (match) => match.cases.some(isReadOnlyServer) && areAllAmongFailures(match, match.cases.filter(isNodeDatabaseProof)),
         attribution: 'aliased',
         rivals: () => [[settingSuspect('mysql.url')]],
-        explains: ({ view, cases }) => [...cases.filter(isReadOnlyServer), ...effectsOfFailedLookUps(view)],
+        explains: ({ view, cases }) => [...cases.filter(isReadOnlyServer), ...effectsOfFailedDbLookups(view)],
         facts: ({ view }) => [
           'the server of mysql.url is read-only, and completions through no node leave a usage row there',
           failedLookUpsFact(view),
@@ -221,19 +226,19 @@ export const databaseSlow = {
     where: isDatabaseState,
     explains: effectsOfSlowDatabase,
     facts: ({ view, failures }) => [
-      fact`SELECT 1 takes ${listed(failures, 'statementMs')} ms (median), a new connection at least ${listed(failures, 'connectMs')} ms`,
-      fact`nodes take at least ${listed(failures, 'lookUpMs')} ms for requests that need the database, and ${listed(failures, 'otherMs')} ms for others`,
+      factIfDefined`SELECT 1 takes ${joinDistinct(failures, 'statementMs')} ms (median), a new connection at least ${joinDistinct(failures, 'connectMs')} ms`,
+      factIfDefined`nodes take at least ${joinDistinct(failures, 'lookUpMs')} ms for requests that need the database, and ${joinDistinct(failures, 'otherMs')} ms for others`,
       lateLookUpsFact(view),
     ],
     comparedWith: 'same-checks',
   },
-  values: { ms: fromFailures('ms') },
+  values: { ms: listFromFailures('ms') },
   variants: {
     stalls: {
-      when: someFailureHas('stalls', true),
+      when: someFailureHasData('stalls', true),
       facts: ({ view, failures }) => [
-        fact`${listed(failures, 'late')} of ${quantity(failures, 'of', 'equal statement')} were late, by up to ${listed(failures, 'ms')} ms`,
-        fact`nodes were late ${quantity(failures, 'lateNodes', 'time')} then, for requests that need the database only`,
+        factIfDefined`${joinDistinct(failures, 'late')} of ${highestWithUnit(failures, 'of', 'equal statement')} were late, by up to ${joinDistinct(failures, 'ms')} ms`,
+        factIfDefined`nodes were late ${highestWithUnit(failures, 'lateNodes', 'time')} then, for requests that need the database only`,
         lateLookUpsFact(view),
       ],
       title: 'The shared MySQL stalls intermittently (up to {ms} ms)',
@@ -241,7 +246,7 @@ export const databaseSlow = {
         "Run SHOW FULL PROCESSLIST several times in a row: which session is there each time that others wait? Then look for pauses of the server's disk and processor.",
     },
     connecting: {
-      when: ({ failures }) => failures.some((testCase) => count(testCase, 'connectMs') > count(testCase, 'statementMs')),
+      when: ({ failures }) => failures.some((testCase) => dataNumber(testCase, 'connectMs') > dataNumber(testCase, 'statementMs')),
       title: 'The shared MySQL is slow to accept connections ({ms} ms)',
       firstCheck:
         'Check whether MySQL looks up the names of its clients (`skip_name_resolve` is off and DNS is slow), its `init_connect`, and its load.',
@@ -263,30 +268,31 @@ export const databaseTableLocked = {
     codes: ['table-locked', 'lock-released'],
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => hasErrorClass(testCase, 'store-locked')),
-      ...effectsOfFailedLookUps(view),
+      ...effectsOfFailedDbLookups(view),
     ],
     facts: ({ view, failures }) => [
       mysqlSaid(failures),
-      listed(failures.filter(failsWith('lock-released')), ({ verdict }) => verdict.reason) ?? 'other statements get a response from here',
+      joinDistinct(failures.filter(failsWith('lock-released')), ({ verdict }) => verdict.reason) ??
+        'other statements get a response from here',
       failedLookUpsFact(view),
     ],
-    next: runMysql('SHOW FULL PROCESSLIST'),
+    next: suggestSql('SHOW FULL PROCESSLIST'),
     comparedWith: 'same-checks',
   },
-  values: { tables: fromFailures('tables') },
+  values: { tables: listFromFailures('tables') },
   variants: {
     writes: {
-      when: ({ failures }) => failures.some((testCase) => !flag(testCase, 'blocksReads')),
+      when: ({ failures }) => failures.some((testCase) => !dataFlag(testCase, 'blocksReads')),
       title: 'MySQL rows locked, writes wait: {tables}',
     },
     released: {
-      when: someFailureIs('lock-released'),
+      when: someFailureHasCode('lock-released'),
       title: 'MySQL table was locked for a moment: {tables}',
       severity: 'error',
       firstCheck: 'Look for a backup or a migration that ran at this time.',
     },
     harmless: {
-      when: ({ view, failures }) => failures.some(failsWith('lock-released')) && failedLookUps(view).length === 0,
+      when: ({ view, failures }) => failures.some(failsWith('lock-released')) && failedDatabaseLookups(view).length === 0,
       severity: 'warning',
     },
   },

@@ -1,16 +1,30 @@
-import { casesOf, failed, failsWith, flag, judged, passed, type ResultCode } from '../../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataFlag,
+  failsWith,
+  isConclusive,
+  isFailedCase,
+  isPassedCase,
+  type ResultCode,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { counted, fact, factIf, nodeNames } from '../../describe/fact-text.js';
+import { countText, factIf, factIfDefined, nodeNames } from '../../describe/fact-text.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { everyUserUnknown, isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
-import { everything, nodesAccountSuspect } from '../../facts/suspects.js';
+import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
+import { nodesAccountSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedChats, balancedReads } from '../effects.js';
-import { areAllFailures } from '../match-queries.js';
-import { runMysql } from '../next-commands.js';
-import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
+import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
+import { areAllAmongFailures } from '../match-queries.js';
+import { suggestSql } from '../next-commands.js';
+import {
+  canShowDatabase,
+  isNodesAccountRejected,
+  missesSharedRow,
+  nodesAccountProbes,
+  unusedDatabaseDetection,
+} from './unused-database.js';
 
 // Defines the findings for nodes that do not use the shared MySQL database.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -19,7 +33,7 @@ import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountP
 // attributions `aliased` and `ambiguous` say that the run cannot tell them apart.
 
 /** The command that shows which server and schema a connection reaches. The second argument says which credentials to use. */
-const identifyServer = runMysql(
+const identifyServer = suggestSql(
   'SELECT @@hostname, @@port, @@read_only, DATABASE()',
   "mysql.url, then with those of the node's aisbf.json",
 );
@@ -27,35 +41,36 @@ const identifyServer = runMysql(
 const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
 
 /** True if the node knows tokens that existed before the run, as a node on a copy of the database does. */
-const knowsOldTokens = (testCase: JudgedCase): boolean => flag(testCase, 'knowsDeclaredToken');
+const knowsOldTokens = (testCase: JudgedCase): boolean => dataFlag(testCase, 'knowsDeclaredToken');
 
-const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && refusedUser(view, testCase);
+const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && isUserTokenUnknown(view, testCase);
 
 function rejectedTokensFact({ view, cases }: Match): string | undefined {
   const rejected = cases.filter((testCase) => isRejectedUserToken(view, testCase));
-  return fact`${counted(rejected, 'user token')} rejected as unknown there`;
+  return factIfDefined`${countText(rejected, 'user token')} rejected as unknown there`;
 }
 
 /** Returns the evidence that nodes miss rows of the declared database. A canary row is a temporary row that this run inserted. */
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
   return [
-    fact`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
-    fact`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
-    fact`a completion through ${nodesWith('usage-not-written')} wrote no usage row there`,
-    factIf(match.cases.filter(failed).some(knowsOldTokens), 'tokens that were there before are known'),
+    factIfDefined`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
+    factIfDefined`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
+    factIfDefined`a completion through ${nodesWith('usage-not-written')} wrote no usage row there`,
+    factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'tokens that were there before are known'),
     rejectedTokensFact(match),
   ];
 }
 
 const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
-  ...balancedChats(match, (chat) => refusedUser(match.view, chat)),
-  ...balancedReads(match),
+  ...affectedBalancerChats(match, (chat) => isUserTokenUnknown(match.view, chat)),
+  ...affectedBalancerReads(match),
 ];
 
 /** True if the only evidence is that no node knows any user's token. */
-const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => everyUserUnknown(view).has(testCase));
+const isShownOnlyByTokens = ({ view, failures }: Match): boolean =>
+  failures.some((testCase) => probesIfAllUsersUnknown(view).has(testCase));
 
 export const nodeOnAnotherDatabase = {
   id: 'node-on-another-database',
@@ -83,7 +98,7 @@ export const nodeOnAnotherDatabase = {
       firstCheck:
         "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
     },
-    'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[everything]] },
+    'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
     'by-tokens': {
       // A token is a row of the database, so a node that lacks one which the others have must read another database.
       detect: {
@@ -93,15 +108,15 @@ export const nodeOnAnotherDatabase = {
         when(match) {
           const { view, cases } = match;
           const acceptedByOthers = userTokenProbes(view, cases).filter((probe) => passesOnMostNodes(view, probe));
-          const isDatabaseProbed = casesOf(view, 'shared-database').filter(hasNode).some(judged);
-          return areAllFailures(match, acceptedByOthers) && !isDatabaseProbed && !seesSeveralSchemas(view);
+          const isDatabaseProbed = casesOfCheck(view, 'shared-database').filter(hasNode).some(isConclusive);
+          return areAllAmongFailures(match, acceptedByOthers) && !isDatabaseProbed && !seesSeveralSchemas(view);
         },
         explains: effectsOfOtherDatabase,
         facts(match) {
-          const accepting = nodeNames(userTokenProbes(match.view, match.view.cells).filter(passed));
+          const accepting = nodeNames(userTokenProbes(match.view, match.view.cells).filter(isPassedCase));
           return [
             rejectedTokensFact(match),
-            fact`user tokens are accepted by ${accepting}; the database itself was not probed (no MySQL declared, or no permission)`,
+            factIfDefined`user tokens are accepted by ${accepting}; the database itself was not probed (no MySQL declared, or no permission)`,
           ];
         },
       },
@@ -118,15 +133,15 @@ export const noNodeUsesTheDatabase = {
   fix: 'infrastructure',
   firstCheck: 'Read the start log of one node: which database backend did it register, and why not MySQL?',
   detect: {
-    ...unusedByEveryNode,
+    ...unusedDatabaseDetection,
     when: ({ view }) => !seesSeveralSchemas(view) && !isNodesAccountRejected(view),
     facts: (match) => [
       ...missingRowFacts(match),
       factIf(
-        match.view.cells.some((testCase) => testCase.cell.part === 'schema' && failed(testCase)),
+        match.view.cells.some((testCase) => testCase.cell.part === 'schema' && isFailedCase(testCase)),
         'tables that a node makes when it starts are missing in the declared database',
       ),
-      fact`all ${counted(match.nodes, 'node')} agree with each other, so comparing them reveals nothing`,
+      factIfDefined`all ${countText(match.nodes, 'node')} agree with each other, so comparing them reveals nothing`,
     ],
   },
   variants: {
@@ -150,7 +165,7 @@ export const noNodeUsesTheDatabase = {
     'account-unknown': {
       // Only the nodes' own account shows whether a second schema is the cause.
       when: (match) =>
-        !nodesAccountProbes(match.view).some(passed) &&
+        !nodesAccountProbes(match.view).some(isPassedCase) &&
         !match.view.ctx.contract.quirks.has('mysql-unusable') &&
         !isShownOnlyByTokens(match),
       attribution: 'aliased',

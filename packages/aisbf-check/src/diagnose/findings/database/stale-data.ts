@@ -1,13 +1,13 @@
 import { partition } from 'es-toolkit';
-import { dataIs, failedWith, isChat, isOfCheck, text } from '../../../judge/result-queries.js';
+import { dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { fact, factIf, inSeconds, listed } from '../../describe/fact-text.js';
+import { factIf, factIfDefined, highestInSeconds, joinDistinct } from '../../describe/fact-text.js';
 import { isUnknownRoute } from '../../facts/case-kinds.js';
-import { isBlocked } from '../../facts/consequences.js';
+import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedChats, balancedReads } from '../effects.js';
+import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 
 // Defines the findings for nodes that serve outdated data after a change in the database.
 // In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
@@ -15,15 +15,15 @@ import { balancedChats, balancedReads } from '../effects.js';
 // `comparable` says which nodes count when deciding whether every node is affected.
 
 const isRevocation = (testCase: JudgedCase): boolean =>
-  isOfCheck(testCase, 'revocation') && dataIs(testCase, 'change', 'switched-off', 'deleted');
+  isOfCheck(testCase, 'revocation') && dataFieldIs(testCase, 'change', 'switched-off', 'deleted');
 
 /** Returns a line of evidence that a node did not show a change to a token or a rotation (a group of providers) in time. */
 const lateChange = (testCase: JudgedCase, subject: 'token' | 'rotation'): string | undefined =>
-  fact`${testCase.cell.node} did not show within ${inSeconds(testCase, 'withinMs')} s that a ${subject} was ${text(testCase, 'change')?.replaceAll('-', ' ')}`;
+  factIfDefined`${testCase.cell.node} did not show within ${highestInSeconds(testCase, 'withinMs')} s that a ${subject} was ${dataString(testCase, 'change')?.replaceAll('-', ' ')}`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
   const [tokens, rotations] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
-  const isNotStored = (testCase: JudgedCase): boolean => dataIs(testCase, 'stored', false);
+  const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
   return [
     ...tokens.map((testCase) => lateChange(testCase, 'token')),
     ...rotations.filter((testCase) => !isNotStored(testCase)).map((testCase) => lateChange(testCase, 'rotation')),
@@ -31,7 +31,7 @@ function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
       .filter(isNotStored)
       .map(
         (testCase) =>
-          fact`${testCase.cell.node} reported a rotation as ${text(testCase, 'change')}, and the declared database does not show it`,
+          factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, and the declared database does not show it`,
       ),
   ];
 }
@@ -40,7 +40,7 @@ const readsSharedDatabase = (testCase: JudgedCase, view: RunView): boolean =>
   isOnTokenCheckingNode(view, testCase) && !isOnOtherDatabase(view, testCase);
 
 const isUnknownUserRoute = (testCase: JudgedCase): boolean =>
-  isUnknownRoute(testCase) && text(testCase, 'kind')?.startsWith('user-') === true;
+  isUnknownRoute(testCase) && dataString(testCase, 'kind')?.startsWith('user-') === true;
 
 function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
   if (isOfCheck(testCase, 'same-user-config')) return failedWith(testCase, 'not-as-declared', 'differs', 'differs-no-majority');
@@ -53,9 +53,9 @@ function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
   const identities = new Set(failures.map(({ cell }) => cell.identity));
   const ofSameUsers = cases.filter(({ cell }) => identities.has(cell.identity));
   return [
-    ...(failures.some(isChat) ? ofSameUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlocked(testCase)) : []),
-    ...balancedChats(match, isUnknownUserRoute),
-    ...(isOnEveryNode ? [] : balancedReads(match)),
+    ...(failures.some(isChat) ? ofSameUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlockedByOtherFailure(testCase)) : []),
+    ...affectedBalancerChats(match, isUnknownUserRoute),
+    ...(isOnEveryNode ? [] : affectedBalancerReads(match)),
   ];
 }
 
@@ -83,7 +83,7 @@ export const nodeKeepsRevokedTokens = {
       'a new token was accepted in time, so it does read this database',
     ],
   },
-  values: { seconds: ({ failures }) => inSeconds(failures, 'withinMs') },
+  values: { seconds: ({ failures }) => highestInSeconds(failures, 'withinMs') },
 } as const satisfies FindingDefinition;
 
 export const nodeShowsChangesLate = {
@@ -105,7 +105,7 @@ export const nodeShowsChangesLate = {
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
     facts: lateChangeFacts,
   },
-  values: { seconds: ({ failures }) => inSeconds(failures, 'withinMs') },
+  values: { seconds: ({ failures }) => highestInSeconds(failures, 'withinMs') },
 } as const satisfies FindingDefinition;
 
 export const nodeStaleUserConfig = {
@@ -131,8 +131,8 @@ export const nodeStaleUserConfig = {
     facts({ failures, nodes, isOnEveryNode }) {
       const [chats, listings] = partition(failures, isChat);
       return [
-        fact`listings that differ from the database: ${listed(listings, ({ cell }) => cell.part)}`,
-        fact`user routes that only this node does not know: ${listed(chats, ({ cell }) => cell.route)}`,
+        factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ cell }) => cell.part)}`,
+        factIfDefined`user routes that only this node does not know: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
         factIf(isOnEveryNode, `all ${nodes.length} nodes agree, so comparing them reveals nothing`),
       ];
     },

@@ -1,18 +1,18 @@
-import { failedWith, hasCode, hasData, isNodesOwnError, isUser, nodesOf } from '../../../judge/result-queries.js';
+import { failedWith, hasCode, hasDataField, isNodesOwnError, isUser, probedNodesOf } from '../../../judge/result-queries.js';
 import { shellQuote } from '../../../model/shell-quote.js';
-import { counted, distinctValues, fact, fromFailures, listed, nodeNames } from '../../describe/fact-text.js';
-import { probeChat } from '../../describe/follow-up.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
+import { uncachedChatCommand } from '../../describe/follow-up.js';
 import { hasNode } from '../../facts/case-kinds.js';
 import { exchangesWith } from '../../facts/gateway-responses.js';
-import { isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
+import { isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
 import { isOnOtherDatabase } from '../../facts/node-of-case.js';
-import { isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
+import { isEffectOfOtherDatabase, isUserTokenUnknown } from '../../facts/other-database.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
-import { runMysql } from '../next-commands.js';
+import { suggestSql } from '../next-commands.js';
 
 // Defines the findings for MySQL tables that are unusable, lose rows or have the wrong schema.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -23,8 +23,8 @@ const TRAILING_COMMENT = /; # .*$/;
 
 /** Returns a command that reads the newest usage row before and after a chat. It repeats a chat of a user that succeeded in this run. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
-  const blamedNode = listed(failures, 'faultyNode');
-  const node = blamedNode ?? nodesOf(view)[0] ?? '';
+  const blamedNode = joinDistinct(failures, 'faultyNode');
+  const node = blamedNode ?? probedNodesOf(view)[0] ?? '';
   const chat = exchangesWith(view, node).find(({ request, http }) => {
     const isCompletedChat = request.chat !== undefined && http.status === 200;
     return isCompletedChat && request.bearer.kind === 'identity' && isUser(view, request.bearer.id);
@@ -32,7 +32,7 @@ function watchUsageRows({ view, failures }: Match): string | undefined {
   const [table] = distinctValues(failures, 'tables');
   if (chat === undefined || table === undefined) return undefined;
   const newestRow = `mysql -e ${shellQuote(`SELECT * FROM ${table} ORDER BY id DESC LIMIT 1`)}`;
-  const sendChat = probeChat(view, chat.request).replace(TRAILING_COMMENT, '');
+  const sendChat = uncachedChatCommand(view, chat.request).replace(TRAILING_COMMENT, '');
   return `${newestRow}; ${sendChat}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
 }
 
@@ -53,7 +53,7 @@ export const databaseTableUnusable = {
       ...blockedCases(match),
     ],
   },
-  values: { tables: fromFailures('tables') },
+  values: { tables: listFromFailures('tables') },
   variants: {
     'malformed-row': {
       title: 'A row of {tables} holds malformed JSON',
@@ -68,7 +68,12 @@ export const databaseTableUnusable = {
       title: 'Completed chats leave no usage rows in MySQL',
       firstCheck:
         "Search a node's log for failed inserts into {tables}. Then run `SHOW TABLE STATUS`: is the table full, or its AUTO_INCREMENT at the limit?",
-      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode'), next: watchUsageRows },
+      detect: {
+        component: 'mysql',
+        codes: ['usage-lost'],
+        where: (testCase) => !hasDataField(testCase, 'faultyNode'),
+        next: watchUsageRows,
+      },
     },
   },
 } as const satisfies FindingDefinition;
@@ -84,11 +89,11 @@ export const nodeLosesUsageRows = {
   detect: {
     component: 'mysql',
     codes: ['usage-lost'],
-    where: (testCase) => hasData(testCase, 'faultyNode'),
+    where: (testCase) => hasDataField(testCase, 'faultyNode'),
     suspects: faultyNode,
     next: watchUsageRows,
   },
-  values: { tables: fromFailures('tables') },
+  values: { tables: listFromFailures('tables') },
 } as const satisfies FindingDefinition;
 
 export const databaseLosesRows = {
@@ -100,7 +105,7 @@ export const databaseLosesRows = {
   fix: 'infrastructure',
   firstCheck:
     'Find who deletes from user_api_tokens: a job that manages tokens as code, an event (`SHOW EVENTS`), a second primary behind the same address.',
-  detect: { component: 'mysql', codes: ['row-vanished'], next: runMysql('SHOW EVENTS; SHOW FULL PROCESSLIST') },
+  detect: { component: 'mysql', codes: ['row-vanished'], next: suggestSql('SHOW EVENTS; SHOW FULL PROCESSLIST') },
 } as const satisfies FindingDefinition;
 
 export const schemaBehind = {
@@ -120,12 +125,14 @@ export const schemaBehind = {
     },
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
-      ...usersWithoutMysql(view),
+      ...userCasesIfNonePassed(view),
     ],
     // A `factIfDefined` template is undefined if one of its values is, so the text after `??` is the fallback.
-    facts: ({ failures }) => [fact`missing: ${listed(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed'],
+    facts: ({ failures }) => [
+      factIfDefined`missing: ${joinDistinct(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed',
+    ],
   },
-  values: { nodes: ({ view }) => nodesOf(view).join(', ') },
+  values: { nodes: ({ view }) => probedNodesOf(view).join(', ') },
 } as const satisfies FindingDefinition;
 
 export const schemaVisibleTwice = {
@@ -144,16 +151,16 @@ export const schemaVisibleTwice = {
     explains({ view, cases }) {
       const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
       if (onOtherDatabase.length === 0) return [];
-      const rejectsUsers = onOtherDatabase.some((testCase) => refusedUser(view, testCase));
+      const rejectsUsers = onOtherDatabase.some((testCase) => isUserTokenUnknown(view, testCase));
       return cases.filter(
         (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
       );
     },
     facts: ({ view, failures, cases }) => [
-      fact`it sees ${listed(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,
-      fact`not using the shared database already: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
+      factIfDefined`it sees ${joinDistinct(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,
+      factIfDefined`not using the shared database already: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
         'the running nodes still use the database: they started before',
     ],
   },
-  values: { count: ({ failures }) => counted(distinctValues(failures, 'schemas')) },
+  values: { count: ({ failures }) => countText(distinctValues(failures, 'schemas')) },
 } as const satisfies FindingDefinition;

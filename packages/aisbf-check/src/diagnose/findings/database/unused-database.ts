@@ -1,7 +1,7 @@
 import { failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isOnTokenCheckingNode } from '../../facts/node-of-case.js';
-import { everyUserUnknown, isEffectOfOtherDatabase, refusedUser } from '../../facts/other-database.js';
+import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
@@ -28,15 +28,15 @@ export const nodesAccountProbes = (view: RunView): readonly JudgedCase[] =>
 export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountProbes(view).some((probe) => isAccessError(probe));
 
 /** Detects that no node uses the declared database. */
-export const unusedByEveryNode: Detection = {
+export const unusedDatabaseDetection: Detection = {
   component: 'node',
   // Selects missing rows, and the test cases in which a node rejects every user as unknown.
-  where: (testCase, view) => missesSharedRow(testCase) || everyUserUnknown(view).has(testCase),
+  where: (testCase, view) => missesSharedRow(testCase) || probesIfAllUsersUnknown(view).has(testCase),
   onNodes: 'all',
   comparable: canShowDatabase,
   // Lists the effects, which get no finding of their own. If nodes reject users, the requests through the balancer fail too.
   explains({ view }) {
-    const rejectsUsers = view.cells.some((testCase) => refusedUser(view, testCase));
+    const rejectsUsers = view.cells.some((testCase) => isUserTokenUnknown(view, testCase));
     return view.cells.filter(
       (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
     );

@@ -1,17 +1,28 @@
-import { casesOf, count, dataIs, failed, failedWith, failsWith, flag, nodesOf, passed, servedNode } from '../../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  dataFieldIs,
+  dataFlag,
+  dataNumber,
+  failedWith,
+  failsWith,
+  isFailedCase,
+  isPassedCase,
+  probedNodesOf,
+  servingNodeOf,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { oncePer } from '../../../model/once.js';
+import { memoizePerObject } from '../../../model/once.js';
 import { areStaggered } from '../../../patterns/outages.js';
-import { counted, fact, highest, listed, lowest, nodeNames, quantity } from '../../describe/fact-text.js';
-import { probeAtOnce, probeOften } from '../../describe/follow-up.js';
+import { countText, factIfDefined, highestValue, highestWithUnit, joinDistinct, lowestValue, nodeNames } from '../../describe/fact-text.js';
+import { concurrentRequestsCommand, nodeLoopCommand } from '../../describe/follow-up.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { areSpecificToNode } from '../../facts/node-comparisons.js';
 import { isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
-import { endsOf, isCutByOutage } from '../../facts/partial-failures.js';
+import { isCutByOutage, requestEndTimesOf } from '../../facts/partial-failures.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
-import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
-import { someFailureHas } from '../match-queries.js';
+import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
+import { someFailureHasData } from '../match-queries.js';
 
 // Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -30,37 +41,37 @@ const OUTAGE_CAUSES: Wording['likely'] = [
 ];
 
 /** Returns the test cases that found periods in which a node was down. The result is cached for each run. */
-const outagesIn = oncePer((view: RunView) => view.cells.filter((testCase) => dataIs(testCase, 'pattern', 'outages')));
+const outagesIn = memoizePerObject((view: RunView) => view.cells.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
 
 /** True if the nodes went down at different times. */
 function goDownInTurn(view: RunView): boolean {
   // An outage counts as beginning when the first request of its test case ended.
-  const outageStartsMs = outagesIn(view).map((testCase) => endsOf(view, testCase)[0]);
+  const outageStartsMs = outagesIn(view).map((testCase) => requestEndTimesOf(view, testCase)[0]);
   return areStaggered(outageStartsMs.filter((startMs) => startMs !== undefined));
 }
 
 /** True if there are at least 2 nodes, and all of them went down together. */
-const isCommonOutage = (view: RunView): boolean => outagesIn(view).length >= Math.max(2, nodesOf(view).length) && !goDownInTurn(view);
+const isCommonOutage = (view: RunView): boolean => outagesIn(view).length >= Math.max(2, probedNodesOf(view).length) && !goDownInTurn(view);
 
 /** True if each node went down once, one after the other, and at most 1 node is still down. */
 function isRollingUpdate({ view, failures }: Match): boolean {
-  const hasOneOutageEach = failures.every((testCase) => count(testCase, 'outages') === 1);
-  const stillDown = failures.filter((testCase) => !flag(testCase, 'isBack'));
+  const hasOneOutageEach = failures.every((testCase) => dataNumber(testCase, 'outages') === 1);
+  const stillDown = failures.filter((testCase) => !dataFlag(testCase, 'isBack'));
   return hasOneOutageEach && stillDown.length <= 1 && goDownInTurn(view);
 }
 
-const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => count(testCase, 'outages') <= 1);
+const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => dataNumber(testCase, 'outages') <= 1);
 
 function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
-    ...[...cases, ...servedByNodes(match)].filter(failsWith('no-answer')),
+    ...[...cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
     // The code `garbage` means a malformed response.
-    ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servedNode(testCase))),
+    ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servingNodeOf(testCase))),
     ...effectsOfLostRequests(match),
     ...(isOnEveryNode ? view.cells.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
     // During a rolling update, the nodes are expected to run different versions.
-    ...(isRollingUpdate(match) ? casesOf(view, 'same-version').filter(failed) : []),
+    ...(isRollingUpdate(match) ? casesOfCheck(view, 'same-version').filter(isFailedCase) : []),
   ];
 }
 
@@ -124,19 +135,19 @@ export const nodeComesAndGoes = {
   detect: {
     component: 'node',
     codes: ['no-answer'],
-    where: (testCase) => dataIs(testCase, 'pattern', 'outages'),
+    where: (testCase) => dataFieldIs(testCase, 'pattern', 'outages'),
     // If every node goes down at once, the cause is something that they share.
     when: ({ view }) => !isCommonOutage(view),
     explains: effectsOfOutages,
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} requests to ${testCase.cell.node} got no connection, in ${quantity(testCase, 'outages', 'period')}`,
+          factIfDefined`${joinDistinct(testCase, 'lost')} of ${joinDistinct(testCase, 'of')} requests to ${testCase.cell.node} got no connection, in ${highestWithUnit(testCase, 'outages', 'period')}`,
       ),
-    next: ({ view, nodes: [node = ''] }) => probeOften(view, node),
+    next: ({ view, nodes: [node = ''] }) => nodeLoopCommand(view, node),
     comparedWith: 'same-checks',
   },
-  values: { times: ({ failures }) => highest(failures, 'outages')?.toString() },
+  values: { times: ({ failures }) => highestValue(failures, 'outages')?.toString() },
   variants: {
     once: {
       when: wentDownOnce,
@@ -144,7 +155,7 @@ export const nodeComesAndGoes = {
       likely: OUTAGE_CAUSES,
     },
     'for-good': {
-      when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataIs(testCase, 'isBack', false)),
+      when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataFieldIs(testCase, 'isBack', false)),
       title: { one: '{suspect} became unreachable during the run', several: '{suspects} became unreachable during the run' },
       likely: OUTAGE_CAUSES,
     },
@@ -170,13 +181,13 @@ export const nodeDropsConnections = {
     component: 'node',
     codes: ['no-answer'],
     where: (testCase, view) => !isOnBrokenNode(view, testCase),
-    when: ({ view, failures, cases }) => cases.some(passed) && areSpecificToNode(view, failures),
+    when: ({ view, failures, cases }) => cases.some(isPassedCase) && areSpecificToNode(view, failures),
     explains: (match) => [
       ...blockedCases(match),
-      ...balancedChats(match, failsWith('no-answer', 'gateway-error')),
-      ...balancedReads(match),
+      ...affectedBalancerChats(match, failsWith('no-answer', 'gateway-error')),
+      ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [fact`${counted(failures, 'request')} to ${nodeNames(failures)} got no response while others did`],
+    facts: ({ failures }) => [factIfDefined`${countText(failures, 'request')} to ${nodeNames(failures)} got no response while others did`],
     comparedWith: 'same-checks',
   },
   variants: {
@@ -213,22 +224,24 @@ export const nodeRefusesWhenBusy = {
   detect: {
     component: 'node',
     codes: ['unexpected-status'],
-    where: (testCase) => dataIs(testCase, 'pattern', 'at-once'),
+    where: (testCase) => dataFieldIs(testCase, 'pattern', 'at-once'),
     explains: (match) => [
-      ...[...match.cases, ...servedByNodes(match)].filter((testCase) => failed(testCase) && dataIs(testCase, 'status', 503)),
+      ...[...match.cases, ...casesServedByNodes(match)].filter(
+        (testCase) => isFailedCase(testCase) && dataFieldIs(testCase, 'status', 503),
+      ),
       ...match.cases.filter(failsWith('gateway-error')),
       ...effectsOfLostRequests(match),
     ],
     next({ view, failures, nodes: [node = ''] }) {
-      const concurrencyLimit = highest(failures, 'limit') ?? 0;
-      return probeAtOnce(view, node, OVERLOAD_FACTOR * (concurrencyLimit + 1));
+      const concurrencyLimit = highestValue(failures, 'limit') ?? 0;
+      return concurrentRequestsCommand(view, node, OVERLOAD_FACTOR * (concurrencyLimit + 1));
     },
     comparedWith: 'same-checks',
   },
-  values: { limit: ({ failures }) => lowest(failures, 'limit') },
+  values: { limit: ({ failures }) => lowestValue(failures, 'limit') },
   variants: {
     'any-load': {
-      when: someFailureHas('limit', 0),
+      when: someFailureHasData('limit', 0),
       title: { one: '{suspect} intermittently returns 503', several: '{suspects} intermittently return 503' },
     },
   },

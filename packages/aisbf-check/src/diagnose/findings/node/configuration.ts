@@ -1,13 +1,13 @@
 import { partition } from 'es-toolkit';
-import { failed, failsWith, flag, map, numberIn } from '../../../judge/result-queries.js';
+import { dataFlag, dataObject, failsWith, isFailedCase, numberAtKey } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { fact, factIf, fromFailures, listed, nodeNames } from '../../describe/fact-text.js';
+import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedChats, balancedReads, cacheReads, failuresOfNodes } from '../effects.js';
-import { areAllFailures } from '../match-queries.js';
-import { requestHealth } from '../next-commands.js';
+import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, failuresOfNodes } from '../effects.js';
+import { areAllAmongFailures } from '../match-queries.js';
+import { suggestHealthRequest } from '../next-commands.js';
 
 // Defines the findings for nodes with a different configuration, release or clock.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -22,8 +22,8 @@ const COPY_CONFIGURATION_CHECK =
 
 /** Describes a clock skew, such as `5 s behind`. The check measures a lower and an upper bound, and this uses their midpoint. */
 function describeSkew(testCase: JudgedCase): string {
-  const skewMs = map(testCase, 'skewMs');
-  const midpointMs = (numberIn(skewMs, 'low') + numberIn(skewMs, 'high')) / 2;
+  const skewMs = dataObject(testCase, 'skewMs');
+  const midpointMs = (numberAtKey(skewMs, 'low') + numberAtKey(skewMs, 'high')) / 2;
   const seconds = Math.round(midpointMs / 1000);
   return `${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'}`;
 }
@@ -32,20 +32,20 @@ const skewFacts = ({ failures }: Match) =>
   failures.map((testCase) => {
     // If the clock is that of a store, `part` holds `mysql` or `redis`.
     const { node, part: store } = testCase.cell;
-    return fact`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${listed(testCase, 'against')}`;
+    return factIfDefined`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${joinDistinct(testCase, 'against')}`;
   });
 
 /** Returns the test cases that fail because a node belongs to another environment. */
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
   ...failuresOfNodes(match),
-  ...balancedChats(match, failed),
-  ...balancedReads(match),
-  ...cacheReads(match),
+  ...affectedBalancerChats(match, isFailedCase),
+  ...affectedBalancerReads(match),
+  ...affectedCacheReads(match),
 ];
 
 function rejectedIdentitiesFact({ cases }: Match): string | undefined {
   const probes = cases.filter(isTokenProbe);
-  return fact`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
+  return factIfDefined`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
 }
 
 function unprobedNeighboursFact({ view }: Match): string | undefined {
@@ -147,13 +147,13 @@ export const nodeOfAnotherEnvironment = {
       const hasBothTokenKinds = userProbes.length > 0 && globalTokenProbes.length > 0;
       // A node that accepts a neighbour's token is handled by the variant `declared-neighbour`.
       const acceptsNeighbourToken = match.cases.some(failsWith('of-neighbour'));
-      return hasBothTokenKinds && areAllFailures(match, probes) && !acceptsNeighbourToken;
+      return hasBothTokenKinds && areAllAmongFailures(match, probes) && !acceptsNeighbourToken;
     },
     explains: effectsOfForeignNode,
     facts: (match) => [rejectedIdentitiesFact(match), unprobedNeighboursFact(match)],
-    next: requestHealth,
+    next: suggestHealthRequest,
   },
-  values: { environment: fromFailures('environment') },
+  values: { environment: listFromFailures('environment') },
   variants: {
     'declared-neighbour': {
       title: 'The address of {suspect} leads to a node of {environment}',
@@ -161,8 +161,11 @@ export const nodeOfAnotherEnvironment = {
         component: 'node',
         codes: ['of-neighbour'],
         explains: effectsOfForeignNode,
-        facts: (match) => [rejectedIdentitiesFact(match), fact`it accepts the token of ${listed(match.failures, 'environment')}`],
-        next: requestHealth,
+        facts: (match) => [
+          rejectedIdentitiesFact(match),
+          factIfDefined`it accepts the token of ${joinDistinct(match.failures, 'environment')}`,
+        ],
+        next: suggestHealthRequest,
       },
     },
   },
@@ -180,12 +183,12 @@ export const clockSkew = {
     component: 'node-or-store',
     codes: ['clock-skewed'],
     // `tie` means that no majority of the clocks shows which one is wrong. The variant `tie` handles that case.
-    where: (testCase) => !flag(testCase, 'tie'),
+    where: (testCase) => !dataFlag(testCase, 'tie'),
     combine: false,
     facts: skewFacts,
-    next: requestHealth,
+    next: suggestHealthRequest,
   },
-  values: { skew: fromFailures(describeSkew) },
+  values: { skew: listFromFailures(describeSkew) },
   variants: {
     redis: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'redis'), layer: 'cache' },
     mysql: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'mysql'), layer: 'database' },
@@ -193,10 +196,10 @@ export const clockSkew = {
       detect: {
         component: 'node-or-store',
         codes: ['clock-skewed'],
-        where: (testCase) => flag(testCase, 'tie'),
+        where: (testCase) => dataFlag(testCase, 'tie'),
         attribution: 'ambiguous',
         facts: skewFacts,
-        next: requestHealth,
+        next: suggestHealthRequest,
       },
     },
   },

@@ -1,20 +1,27 @@
-import { directChatsOn, failed, isChat, isOfCheck, passed, text } from '../../../judge/result-queries.js';
+import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { distinctValues, fact, factIf, listed, nodeNames, resultCodes } from '../../describe/fact-text.js';
-import { probeHealthOften } from '../../describe/follow-up.js';
+import { distinctValues, factIf, factIfDefined, joinDistinct, nodeNames, resultCodes } from '../../describe/fact-text.js';
+import { healthLoopCommand } from '../../describe/follow-up.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
-import { withoutPeers } from '../../facts/consequences.js';
+import { casesWithoutPeerNodes } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
 import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { hasOneNode, isOnOpenNode } from '../../facts/node-of-case.js';
-import { concernsResponses, failingNodes } from '../../facts/node-states.js';
+import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
+import { nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedReads, blockedCases, cacheReads, chatsFailingWithNodes, cooldownsStarted, failuresOfNodes } from '../effects.js';
-import { areAllFailures } from '../match-queries.js';
-import { requestHealth } from '../next-commands.js';
+import {
+  affectedBalancerReads,
+  affectedCacheReads,
+  blockedCases,
+  chatsBlockedByCooldown,
+  chatsFailingWithNodes,
+  failuresOfNodes,
+} from '../effects.js';
+import { areAllAmongFailures } from '../match-queries.js';
+import { suggestHealthRequest } from '../next-commands.js';
 
 // Defines the findings for nodes, or proxies in front of them, that return errors or wrong responses.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -33,15 +40,15 @@ function isProxyError(view: RunView, testCase: JudgedCase): boolean {
 
 /** True if the node fails every chat. Errors of a proxy do not count, because they say nothing about the node behind it. */
 const failsEveryChat = (view: RunView, node = ''): boolean =>
-  failingNodes(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(failed));
+  nodesFailingEveryChat(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(isFailedCase));
 
 /** A node that never responds correctly can still pass up to 1 test case for this many failures. */
 const FAILURES_PER_ACCIDENTAL_PASS = 10;
 
 /** True if the node passes more test cases than it could by accident. */
 function isPartlyWorking({ cases }: Match): boolean {
-  const responses = cases.filter(concernsResponses);
-  return FAILURES_PER_ACCIDENTAL_PASS * responses.filter(passed).length > responses.filter(failed).length;
+  const responses = cases.filter(showsWhetherNodeResponds);
+  return FAILURES_PER_ACCIDENTAL_PASS * responses.filter(isPassedCase).length > responses.filter(isFailedCase).length;
 }
 
 /** Returns the paths of the failed requests, without their query strings. */
@@ -64,22 +71,27 @@ export const nodeUnhealthy = {
       failures.some((testCase) => {
         const isSpecificToNode = passesOnSomeNode(view, testCase) || hasOneNode(view);
         // An open node is one that accepts callers without a valid token.
-        return isSpecificToNode && !isOnOpenNode(view, testCase) && !isProxyError(view, testCase);
+        return isSpecificToNode && !isOnNodeWithoutAuth(view, testCase) && !isProxyError(view, testCase);
       }),
-    explains: (match) => [...failuresOfNodes(match), ...chatsFailingWithNodes(match), ...balancedReads(match), ...cacheReads(match)],
+    explains: (match) => [
+      ...failuresOfNodes(match),
+      ...chatsFailingWithNodes(match),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
+    ],
     facts({ view, cases }) {
-      const failing = cases.filter(failed);
+      const failing = cases.filter(isFailedCase);
       return [
-        fact`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
+        factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
         ...errorResponseFacts(view, failing),
       ];
     },
-    next: requestHealth,
+    next: suggestHealthRequest,
   },
   variants: {
     partly: {
       when: isPartlyWorking,
-      next: ({ view, nodes: [node = ''] }) => probeHealthOften(view, node),
+      next: ({ view, nodes: [node = ''] }) => healthLoopCommand(view, node),
       comparedWith: 'same-checks',
       title: '{suspect} returns malformed responses to some requests',
       firstCheck:
@@ -98,20 +110,20 @@ export const nodeCompletionsFail = {
   firstCheck: 'Read the log of {suspect} at one failing completion: the same routes and providers work on other nodes.',
   detect: {
     component: 'node',
-    where: (testCase, view) => failed(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
+    where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
     explains: (match) => [
       ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
-      ...cooldownsStarted(match),
+      ...chatsBlockedByCooldown(match),
       ...chatsFailingWithNodes(match),
-      ...balancedReads(match),
-      ...cacheReads(match),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
     ],
     facts({ view, failures, cases }) {
-      const failing = cases.filter(failed);
+      const failing = cases.filter(isFailedCase);
       return [
-        fact`no completion through ${nodeNames(failing)} succeeded (${resultCodes(failing)})`,
+        factIfDefined`no completion through ${nodeNames(failing)} succeeded (${resultCodes(failing)})`,
         ...errorResponseFacts(view, failing),
-        fact`it fails over ${listed(failures, providerOf)}, which other nodes reach`,
+        factIfDefined`it fails over ${joinDistinct(failures, providerOf)}, which other nodes reach`,
       ];
     },
   },
@@ -143,11 +155,11 @@ export const nodeListingFails = {
     where: (testCase) => isOfCheck(testCase, 'node-models', 'same-inventory') && testCase.basis?.author === 'node',
     when(match) {
       const isRepeatable = match.failures.some((testCase) => failsRepeatedly(match.view, testCase));
-      const isHealthy = match.cases.filter(isHealthProbe).some(passed);
-      const onlyListingsFail = areAllFailures(match, match.cases.filter(failed));
+      const isHealthy = match.cases.filter(isHealthProbe).some(isPassedCase);
+      const onlyListingsFail = areAllAmongFailures(match, match.cases.filter(isFailedCase));
       return isRepeatable && isHealthy && onlyListingsFail;
     },
-    explains: (match) => [...blockedCases(match), ...withoutPeers(match.view)],
+    explains: (match) => [...blockedCases(match), ...casesWithoutPeerNodes(match.view)],
     facts(match) {
       const paths = requestPaths(match);
       return [
@@ -177,13 +189,13 @@ export const nodeMisdeliversResponses = {
     codes: ['anothers-answer'],
     where: ({ cell }) => cell.part === 'concurrent',
     // Such a node may write the response to another request into the shared cache, and may return one from there.
-    explains: (match) => [...cacheReads(match), ...match.cases.filter(isCacheRead).filter(failed)],
+    explains: (match) => [...affectedCacheReads(match), ...match.cases.filter(isCacheRead).filter(isFailedCase)],
     facts: ({ failures }) =>
       failures.map((testCase) => {
-        const recipient = text(testCase, 'identity');
-        const rightfulRecipient = text(testCase, 'whose');
-        const otherTarget = text(testCase, 'asked');
-        return fact`a request of ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
+        const recipient = dataString(testCase, 'identity');
+        const rightfulRecipient = dataString(testCase, 'whose');
+        const otherTarget = dataString(testCase, 'asked');
+        return factIfDefined`a request of ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
       }),
   },
 } as const satisfies FindingDefinition;

@@ -1,21 +1,31 @@
-import { count, dataIs, failed, failedWith, failsWith, hasData, isOfCheck, reachCases, texts } from '../../../judge/result-queries.js';
+import {
+  balancerReachCases,
+  dataFieldIs,
+  dataNumber,
+  dataStrings,
+  failedWith,
+  failsWith,
+  hasDataField,
+  isFailedCase,
+  isOfCheck,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
-import { sourcesIn } from '../../../patterns/sources.js';
-import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../describe/fact-text.js';
-import { probeTokenOften } from '../../describe/follow-up.js';
+import { failureOriginsIn } from '../../../patterns/sources.js';
+import { countText, distinctValues, factIfDefined, firstDistinctLines, joinDistinct, reasonsOf } from '../../describe/fact-text.js';
+import { tokenLoopCommand } from '../../describe/follow-up.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { isUnknownToken } from '../../facts/case-kinds.js';
-import { seriesIn } from '../../facts/failure-patterns.js';
+import { requestSeriesOfRun } from '../../facts/failure-patterns.js';
 import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase } from '../../facts/other-database.js';
 import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
-import { everything } from '../../facts/suspects.js';
+import { wholeClusterSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.js';
-import { someFailureHas } from '../match-queries.js';
-import { runDoctor } from '../next-commands.js';
+import { affectedBalancerChats, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
+import { someFailureHasData } from '../match-queries.js';
+import { suggestDoctor } from '../next-commands.js';
 
 // Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -24,31 +34,32 @@ import { runDoctor } from '../next-commands.js';
 
 const MAX_PROCESS_FACTS = 5;
 
-const processFacts = ({ failures }: Match): readonly string[] => atMost(MAX_PROCESS_FACTS, reasonsOf(failures));
+const processFacts = ({ failures }: Match): readonly string[] => firstDistinctLines(MAX_PROCESS_FACTS, reasonsOf(failures));
 
 /** True if some identical requests get server errors. The field `differsIn` says how the workers of a node differ. */
-const differsInErrors = (testCase: JudgedCase): boolean => dataIs(testCase, 'differsIn', 'errors');
+const differsInErrors = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'differsIn', 'errors');
 
 /** True if the errors depend on the time, the load or a store, and so not on which worker takes the request. */
 function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
   const patterns: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
   if (patterns.includes(nodePatternOf(view, testCase))) return true;
   // A source is a component or link at which requests fail. The `site` of a link lists its 2 ends.
-  const failureSources = sourcesIn(seriesIn(view));
+  const failureSources = failureOriginsIn(requestSeriesOfRun(view));
   return failureSources.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
 }
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter(
-    (testCase) => (failed(testCase) && count(testCase, 'status') >= 500) || failedWith(testCase, 'internal-error', 'gateway-error'),
+    (testCase) =>
+      (isFailedCase(testCase) && dataNumber(testCase, 'status') >= 500) || failedWith(testCase, 'internal-error', 'gateway-error'),
   ),
-  ...servedByNodes(match).filter(isServerError),
-  ...balancedChats(match, isServerError),
+  ...casesServedByNodes(match).filter(isServerError),
+  ...affectedBalancerChats(match, isServerError),
 ];
 
 const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
-  ...[...match.cases, ...servedByNodes(match)].filter(isUnknownToken),
-  ...balancedChats(match, isUnknownToken),
+  ...[...match.cases, ...casesServedByNodes(match)].filter(isUnknownToken),
+  ...affectedBalancerChats(match, isUnknownToken),
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
 ];
 
@@ -60,7 +71,7 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
     ...effectsOfLostRequests(match),
     ...cases.filter(failsWith('several-processes')),
     ...(cases.some(differsInErrors) ? serverErrorsOf(match) : unknownTokensOf(match)),
-    ...(cases.some((testCase) => dataIs(testCase, 'differsIn', 'configuration')) ? comparisons.filter(failed) : []),
+    ...(cases.some((testCase) => dataFieldIs(testCase, 'differsIn', 'configuration')) ? comparisons.filter(isFailedCase) : []),
   ];
 }
 
@@ -68,10 +79,12 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
 const shareOfResponses =
   (description: string) =>
   ({ failures }: Match) =>
-    failures.map((testCase) => fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} responses ${description}`);
+    failures.map(
+      (testCase) => factIfDefined`${joinDistinct(testCase, 'lost')} of ${joinDistinct(testCase, 'of')} responses ${description}`,
+    );
 
 /** True if the nodes only look like one process, and no test has shown that they share state. */
-const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataIs(testCase, 'proven', false));
+const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataFieldIs(testCase, 'proven', false));
 
 export const nodeHasSeveralProcesses = {
   id: 'node-has-several-processes',
@@ -90,7 +103,7 @@ export const nodeHasSeveralProcesses = {
     component: 'node',
     codes: ['several-processes'],
     // The variants handle a node with a declared number of `workers`, and an address that `leadsTo` other nodes.
-    where: (testCase) => !hasData(testCase, 'workers') && !hasData(testCase, 'leadsTo'),
+    where: (testCase) => !hasDataField(testCase, 'workers') && !hasDataField(testCase, 'leadsTo'),
     facts: (match) => [
       ...processFacts(match),
       // Each process lists HTTP methods in its own random order, so the order identifies the process.
@@ -110,7 +123,7 @@ export const nodeHasSeveralProcesses = {
       detect: {
         component: 'node',
         codes: ['several-processes'],
-        where: (testCase) => hasData(testCase, 'workers') && !hasData(testCase, 'leadsTo'),
+        where: (testCase) => hasDataField(testCase, 'workers') && !hasDataField(testCase, 'leadsTo'),
         facts: processFacts,
       },
     },
@@ -121,7 +134,12 @@ export const nodeHasSeveralProcesses = {
         all: 'The address of every node seems to lead to other nodes',
       },
       firstCheck: "Check the node's url in the cluster file: it must lead to that node alone, not to a balancer.",
-      detect: { component: 'node', codes: ['several-processes'], where: (testCase) => hasData(testCase, 'leadsTo'), facts: processFacts },
+      detect: {
+        component: 'node',
+        codes: ['several-processes'],
+        where: (testCase) => hasDataField(testCase, 'leadsTo'),
+        facts: processFacts,
+      },
     },
   },
 } as const satisfies FindingDefinition;
@@ -144,18 +162,19 @@ export const nodeWorkersDiffer = {
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
-    where: (testCase) => failed(testCase) && dataIs(testCase, 'pattern', 'workers'),
+    where: (testCase) => isFailedCase(testCase) && dataFieldIs(testCase, 'pattern', 'workers'),
     when: ({ view, cases }) => !cases.some((testCase) => differsInErrors(testCase) && hasOtherCause(view, testCase)),
     explains: effectsOfDifferentWorkers,
     facts: shareOfResponses("that depend on a user's token reject it as unknown; the same token is accepted in the others"),
-    next: ({ view, nodes: [node = ''] }) => probeTokenOften(view, node),
+    next: ({ view, nodes: [node = ''] }) => tokenLoopCommand(view, node),
     comparedWith: 'same-checks',
   },
   variants: {
     'by-path': {
       when: ({ view, failures, nodes }) =>
-        failures.every((testCase) => dataIs(testCase, 'differsIn', 'database')) && nodes.every((node) => rejectsUsersByPath(view, node)),
-      suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [everything] : suspects),
+        failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')) &&
+        nodes.every((node) => rejectsUsersByPath(view, node)),
+      suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [wholeClusterSuspect] : suspects),
       // Suggest the request that failed, instead of the loop above.
       next: () => undefined,
       title: {
@@ -175,7 +194,7 @@ export const nodeWorkersDiffer = {
       ],
     },
     configuration: {
-      when: someFailureHas('differsIn', 'configuration'),
+      when: someFailureHasData('differsIn', 'configuration'),
       facts: shareOfResponses('know other global tokens, providers or rotations than the others do'),
       title: {
         one: 'Part of {suspect} has another configuration than the rest',
@@ -184,11 +203,11 @@ export const nodeWorkersDiffer = {
       layer: 'node',
     },
     errors: {
-      when: someFailureHas('differsIn', 'errors'),
+      when: someFailureHasData('differsIn', 'errors'),
       facts: (match) => [
         ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
         // Quotes the error messages.
-        ...errorResponseFacts(match.view, match.cases.filter(failed)),
+        ...errorResponseFacts(match.view, match.cases.filter(isFailedCase)),
       ],
       firstCheck: 'Read the log of {suspects} at one of these errors.',
       likely: [
@@ -220,23 +239,25 @@ export const nodesAreOneProcess = {
   detect: {
     component: 'node',
     codes: ['one-process'],
-    splitBy: (testCase) => texts(testCase, 'nodes'),
+    splitBy: (testCase) => dataStrings(testCase, 'nodes'),
     combine: true,
     // This has 2 effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
-      ...view.cells.filter((testCase) => dataIs(testCase, 'because', 'one-process')),
-      ...reachCases(view).filter((testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.cell.node ?? '')),
+      ...view.cells.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
+      ...balancerReachCases(view).filter(
+        (testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.cell.node ?? ''),
+      ),
     ],
     facts: ({ failures }) => [
       isUnproven(failures)
-        ? fact`${listed(failures, 'nodes')} list methods in the same order, which each process draws when it starts`
-        : fact`failed logins of a made-up name that were sent to one of ${listed(failures, 'nodes')} locked it on the others, and that count is kept per process`,
-      fact`they give ${listed(failures, 'origins')} as their own address`,
+        ? factIfDefined`${joinDistinct(failures, 'nodes')} list methods in the same order, which each process draws when it starts`
+        : factIfDefined`failed logins of a made-up name that were sent to one of ${joinDistinct(failures, 'nodes')} locked it on the others, and that count is kept per process`,
+      factIfDefined`they give ${joinDistinct(failures, 'origins')} as their own address`,
       'comparisons count them as one node',
     ],
-    next: (match) => (isUnproven(match.failures) ? undefined : runDoctor(match)),
+    next: (match) => (isUnproven(match.failures) ? undefined : suggestDoctor(match)),
   },
-  values: { count: ({ failures }) => counted(distinctValues(failures, 'nodes')) },
+  values: { count: ({ failures }) => countText(distinctValues(failures, 'nodes')) },
   variants: {
     'looks-alike': {
       when: ({ failures }) => isUnproven(failures),

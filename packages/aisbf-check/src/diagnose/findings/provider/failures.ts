@@ -1,5 +1,5 @@
 import type { FindingDefinition } from '../definition.js';
-import { callsToProvider, ENDPOINT_CHECK } from './wording.js';
+import { ENDPOINT_CHECK, providerCallsTitle } from './wording.js';
 
 // Defines the findings for model providers that fail always or intermittently, or return malformed responses.
 // This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
@@ -17,7 +17,7 @@ const CAUSES_OF_FAILED_CALLS = [
 ] as const;
 
 /** The variant for failures whose error can be named in the title. */
-const WITH_ERROR = { title: callsToProvider('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
+const WITH_ERROR = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
 
 export const providerDown = {
   id: 'provider-down',
@@ -54,7 +54,7 @@ export const providerDown = {
 /** A provider fails, but other members of its rotations take over. */
 export const providerDownCovered = {
   id: 'provider-down-covered',
-  title: callsToProvider('fail; rotations have a healthy member'),
+  title: providerCallsTitle('fail; rotations have a healthy member'),
   severity: 'warning',
   layer: 'provider',
   symptom: null,
@@ -63,7 +63,11 @@ export const providerDownCovered = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': WITH_ERROR,
-    'called-directly': { title: callsToProvider('fail, and so does a declared route'), severity: 'error', likely: CAUSES_OF_FAILED_CALLS },
+    'called-directly': {
+      title: providerCallsTitle('fail, and so does a declared route'),
+      severity: 'error',
+      likely: CAUSES_OF_FAILED_CALLS,
+    },
     'called-directly-with-error': { ...WITH_ERROR, severity: 'error' },
   },
   followsQuotedError: true,
@@ -107,7 +111,7 @@ export const providerIntermittent = {
 
 export const providerMalformedResponses = {
   id: 'provider-malformed-responses',
-  title: callsToProvider('get malformed responses on every node'),
+  title: providerCallsTitle('get malformed responses on every node'),
   severity: 'error',
   layer: 'provider',
   symptom: null,

@@ -1,5 +1,5 @@
 import type { FindingDefinition } from '../definition.js';
-import { callsToProvider } from './wording.js';
+import { providerCallsTitle } from './wording.js';
 
 // Defines the findings for model providers that reject calls, or that the nodes refuse to call.
 // This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
@@ -41,7 +41,7 @@ export const providerRejectsCalls = {
       firstCheck: 'List the models of {suspect}, and name another one in routes and rotations.',
     },
     'not-found': {
-      title: callsToProvider('fail with HTTP 404'),
+      title: providerCallsTitle('fail with HTTP 404'),
       fix: null,
       likely: [
         { cause: 'The path of the endpoint is wrong', check: 'the list of models below that endpoint is not found either' },
@@ -74,7 +74,7 @@ export const providerRejectsCalls = {
       },
     },
     forbidden: {
-      title: callsToProvider('are denied with {error}'),
+      title: providerCallsTitle('are denied with {error}'),
       likely: [
         { cause: 'The key or the account lacks a permission', check: 'the same request is denied from any machine' },
         { cause: "The provider blocks the nodes' region or address", check: 'it succeeds with the same key from another network' },

@@ -4,7 +4,7 @@
  * Returns a title such as "Calls to provider alpha fail", in a form for one provider and a form for several. The title speaks of calls,
  * because a failed call may never have reached the provider.
  */
-export const callsToProvider = <const Outcome extends string>(outcome: Outcome) =>
+export const providerCallsTitle = <const Outcome extends string>(outcome: Outcome) =>
   ({ one: `Calls to provider {suspect} ${outcome}`, several: `Calls to {suspects} ${outcome}` }) as const;
 
 /** The first troubleshooting step for a provider that fails. */

@@ -1,11 +1,19 @@
-import { casesOf, dataIs, failsWith, hasCode, text } from '../../../judge/result-queries.js';
+import { casesOfCheck, dataFieldIs, dataString, failsWith, hasCode } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { atMost, fact, firstValue, fromFailures, listed, lowest, quantity } from '../../describe/fact-text.js';
-import { probeLength, probeLong } from '../../describe/follow-up.js';
+import {
+  factIfDefined,
+  firstDistinctLines,
+  firstValue,
+  highestWithUnit,
+  joinDistinct,
+  listFromFailures,
+  lowestValue,
+} from '../../describe/fact-text.js';
+import { longResponseCommand, responseLengthCommand } from '../../describe/follow-up.js';
 import { hasNode, isDirect } from '../../facts/case-kinds.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { Explanation, FindingDefinition, Match } from '../definition.js';
-import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
+import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 
 // Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -16,8 +24,8 @@ const NODE_LIMIT_CHECK =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
 
 const sizeFacts = ({ failures }: Match) => [
-  fact`a request of ${firstValue(failures, 'refused')} bytes gets: ${firstValue(failures, 'response')}`,
-  fact`one of ${firstValue(failures, 'accepted')} bytes is accepted; ${listed(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
+  factIfDefined`a request of ${firstValue(failures, 'refused')} bytes gets: ${firstValue(failures, 'response')}`,
+  factIfDefined`one of ${firstValue(failures, 'accepted')} bytes is accepted; ${joinDistinct(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
 ];
 
 /** Returns a predicate that is true if the response behind the first failure has this HTTP status. */
@@ -26,7 +34,7 @@ const isRefusedWith =
   ({ failures: [firstFailure] }: Match): boolean =>
     firstFailure?.basis?.status === status;
 
-const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOf(view, 'request-size');
+const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOfCheck(view, 'request-size');
 
 const endlessResponses = ({ view: { cells: allTestCases } }: Match): readonly JudgedCase[] => allTestCases.filter(failsWith('too-long'));
 
@@ -35,8 +43,8 @@ const MAX_QUOTED_MESSAGES = 3;
 /** The evidence and the next command for responses that never end, from a node or from the balancer. */
 const endlessEvidence: Explanation = {
   facts({ failures }) {
-    const messages = failures.map((testCase) => text(testCase, 'message'));
-    return atMost(MAX_QUOTED_MESSAGES, messages);
+    const messages = failures.map((testCase) => dataString(testCase, 'message'));
+    return firstDistinctLines(MAX_QUOTED_MESSAGES, messages);
   },
   next({ view, failures }) {
     const { seen: observationsByKey } = view;
@@ -47,7 +55,7 @@ const endlessEvidence: Explanation = {
     });
     // Only a GET request is suggested, because a chat costs money.
     const getRequest = requests.find((request) => request.kind === 'http' && request.method === 'GET');
-    return getRequest?.kind === 'http' ? probeLength(view, getRequest) : undefined;
+    return getRequest?.kind === 'http' ? responseLengthCommand(view, getRequest) : undefined;
   },
   comparedWith: 'same-checks',
 };
@@ -71,7 +79,7 @@ export const requestSizeLimited = {
     codes: ['size-refused'],
     facts: sizeFacts,
   },
-  values: { declared: fromFailures('declared') },
+  values: { declared: listFromFailures('declared') },
   variants: {
     node: {
       title: {
@@ -137,7 +145,7 @@ export const responsesCorrupted = {
         component: 'node',
         codes: ['truncated'],
         // The code `garbage` means a malformed response.
-        explains: (match) => [...match.cases.filter(failsWith('garbage')), ...balancedChats(match, failsWith('garbage'))],
+        explains: (match) => [...match.cases.filter(failsWith('garbage')), ...affectedBalancerChats(match, failsWith('garbage'))],
       },
     },
     'balancer-encoding': {
@@ -192,7 +200,7 @@ export const responsesWithoutEnd = {
     component: 'node',
     codes: ['too-long'],
     attribution: 'attributed',
-    explains: (match) => [...endlessResponses(match), ...blockedCases(match), ...balancedReads(match)],
+    explains: (match) => [...endlessResponses(match), ...blockedCases(match), ...affectedBalancerReads(match)],
     ...endlessEvidence,
   },
   variants: {
@@ -227,15 +235,18 @@ export const nodeLongResponsesStall = {
     component: 'node',
     codes: ['no-answer'],
     // Whether a response is lost depends on its size.
-    where: (testCase) => dataIs(testCase, 'pattern', 'size'),
-    explains: (match) => [...[...match.cases, ...servedByNodes(match)].filter(failsWith('no-answer')), ...effectsOfLostRequests(match)],
+    where: (testCase) => dataFieldIs(testCase, 'pattern', 'size'),
+    explains: (match) => [
+      ...[...match.cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
+      ...effectsOfLostRequests(match),
+    ],
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          fact`${quantity(testCase, 'lost', 'response')} of ${testCase.cell.node} with ${listed(testCase, 'stalledBytes')} bytes or more were truncated or lost; all others arrived, the longest with ${listed(testCase, 'arrivedBytes')} bytes`,
+          factIfDefined`${highestWithUnit(testCase, 'lost', 'response')} of ${testCase.cell.node} with ${joinDistinct(testCase, 'stalledBytes')} bytes or more were truncated or lost; all others arrived, the longest with ${joinDistinct(testCase, 'arrivedBytes')} bytes`,
       ),
-    next: ({ view, nodes: [node = ''] }) => probeLong(view, node),
+    next: ({ view, nodes: [node = ''] }) => longResponseCommand(view, node),
     comparedWith: 'same-checks',
   },
-  values: { bytes: ({ failures }) => lowest(failures, 'arrivedBytes') },
+  values: { bytes: ({ failures }) => lowestValue(failures, 'arrivedBytes') },
 } as const satisfies FindingDefinition;

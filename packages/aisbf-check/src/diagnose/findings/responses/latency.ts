@@ -1,30 +1,46 @@
 import {
-  casesOf,
-  count,
+  casesOfCheck,
+  dataFlag,
+  dataNumber,
+  dataString,
+  dataStrings,
   failedWith,
   failsWith,
-  flag,
-  hasData,
+  hasDataField,
   isChat,
   isOfCheck,
-  passed,
-  text,
-  texts,
+  isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { counted, distinctValues, fact, factIf, fromFailures, listed, nodeNames, quantity } from '../../describe/fact-text.js';
+import {
+  countText,
+  distinctValues,
+  factIf,
+  factIfDefined,
+  highestWithUnit,
+  joinDistinct,
+  listFromFailures,
+  nodeNames,
+} from '../../describe/fact-text.js';
 import { singleIdentityFact } from '../../describe/identity-text.js';
-import { isBalancerReads, isDirect, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
-import { isBlocked } from '../../facts/consequences.js';
-import { isLate } from '../../facts/look-ups.js';
+import { isBalancerReadsCase, isDirect, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { isSlowOrTimedOut } from '../../facts/look-ups.js';
 import { areOnEveryWorkingNode, areSpecificToNode, passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
 import { failsRegardlessOfRequest } from '../../facts/partial-failures.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
-import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, servedByNodes } from '../effects.js';
-import { someFailureHas } from '../match-queries.js';
+import {
+  affectedBalancerChats,
+  affectedBalancerReads,
+  affectedCacheReads,
+  blockedCases,
+  casesServedByNodes,
+  streamsHiddenByDelay,
+} from '../effects.js';
+import { someFailureHasData } from '../match-queries.js';
 
 // Defines the findings for nodes and balancers that respond slowly or hang.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -39,11 +55,11 @@ const SLOW_NODE_CAUSES: Wording['likely'] = [
   { cause: 'the link to {suspect} is slow: a VPN, a proxy, another region', check: "GET / is fast on the node's own machine" },
 ];
 
-const isLongDelay = (testCase: JudgedCase): boolean => count(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
+const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
 
 /** True if the node passed the test that opens new connections to it. */
 const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
-  cases.some((testCase) => testCase.cell.part === 'connections' && passed(testCase));
+  cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));
 
 /** Returns the test cases that fail or have no result only because a node is slow. */
 function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
@@ -51,21 +67,21 @@ function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
   const { cells: allTestCases } = view;
   const timeouts = () => [
     ...cases.filter(failsWith('no-answer')),
-    ...servedByNodes(match).filter(timedOut),
-    ...balancedChats(match, timedOut),
+    ...casesServedByNodes(match).filter(timedOut),
+    ...affectedBalancerChats(match, timedOut),
   ];
-  const isServedBySlowNode = (testCase: JudgedCase): boolean => nodes.includes(text(testCase, 'servedNode') ?? '');
-  const isSlowOnLongResponses = cases.some((testCase) => flag(testCase, 'onLongResponses'));
+  const isServedBySlowNode = (testCase: JudgedCase): boolean => nodes.includes(dataString(testCase, 'servedNode') ?? '');
+  const isSlowOnLongResponses = cases.some((testCase) => dataFlag(testCase, 'onLongResponses'));
   return [
     ...blockedCases(match),
     // Streams that only looked buffered because of the delay.
-    ...heldStreams(match),
-    ...balancedChats(match, failsWith('too-slow', 'gateway-error')),
-    ...balancedReads(match),
+    ...streamsHiddenByDelay(match),
+    ...affectedBalancerChats(match, failsWith('too-slow', 'gateway-error')),
+    ...affectedBalancerReads(match),
     ...allTestCases.filter((testCase) => failedWith(testCase, 'delayed') && isServedBySlowNode(testCase)),
     // Missing responses count as slowness only if the node still accepts connections.
     ...(acceptsConnections(cases) ? timeouts() : []),
-    ...(isSlowOnLongResponses ? casesOf(view, 'request-size').filter(isBlocked) : []),
+    ...(isSlowOnLongResponses ? casesOfCheck(view, 'request-size').filter(isBlockedByOtherFailure) : []),
   ];
 }
 
@@ -90,19 +106,22 @@ export const balancerSlow = {
   detect: {
     component: 'balancer',
     codes: ['too-slow'],
-    where: isBalancerReads,
-    explains: (match) => [...match.cases.filter(failsWith('too-slow')), ...heldStreams(match), ...blockedCases(match)],
+    where: isBalancerReadsCase,
+    explains: (match) => [...match.cases.filter(failsWith('too-slow')), ...streamsHiddenByDelay(match), ...blockedCases(match)],
     comparedWith: 'same-checks',
   },
   variants: {
     later: {
       // The delay is short, and only the plain reads through the balancer were found too slow.
-      when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReads),
+      when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReadsCase),
       title: 'Responses come much later through the balancer than directly',
 
       severity: 'warning',
     },
-    'new-connections': { when: someFailureHas('delay', 'slow-to-connect'), title: 'New connections to the balancer are slow from here' },
+    'new-connections': {
+      when: someFailureHasData('delay', 'slow-to-connect'),
+      title: 'New connections to the balancer are slow from here',
+    },
   },
 } as const satisfies FindingDefinition;
 
@@ -123,10 +142,10 @@ export const nodeSlow = {
     explains: effectsOfSlowNode,
     facts({ failures }) {
       const healthFailures = failures.filter((testCase) => isOfCheck(testCase, 'node-health'));
-      const healthReasons = listed(healthFailures, ({ verdict }) => verdict.reason);
+      const healthReasons = joinDistinct(healthFailures, ({ verdict }) => verdict.reason);
       if (healthReasons !== undefined) return [healthReasons];
       return [
-        fact`${counted(failures, 'response')} of ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same in time`,
+        factIfDefined`${countText(failures, 'response')} of ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same in time`,
       ];
     },
   },
@@ -134,20 +153,20 @@ export const nodeSlow = {
     later: {
       // Only the health check noticed a short delay, and it identified no particular kind of delay.
       when: ({ failures }) =>
-        failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasData(testCase, 'delay')),
+        failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasDataField(testCase, 'delay')),
       title: '{suspect} responds much later than the other nodes from here',
       severity: 'warning',
       likely: SLOW_NODE_CAUSES,
     },
     'long-responses': {
-      when: someFailureHas('onLongResponses', true),
+      when: someFailureHasData('onLongResponses', true),
       title: 'Long responses of {suspect} arrive slowly',
       severity: 'warning',
       firstCheck:
         'Measure the throughput between here and {suspect} (iperf3), and look for a limit of bandwidth, a full VPN or lost packets (`ip -s link`).',
     },
     'new-connections': {
-      when: someFailureHas('onNewConnections', true),
+      when: someFailureHasData('onNewConnections', true),
       title: '{suspect} responds too slowly on each new connection',
       firstCheck:
         "Look up the address of a client on {suspect}'s machine (`getent hosts ADDRESS`): a server that looks up its clients' names waits for DNS. Then look at the queue of connections that wait to be accepted (`ss -ltn`, Recv-Q).",
@@ -175,10 +194,10 @@ export const everyNodeSlow = {
     explains: (match) => [
       ...match.cases.filter(failsWith('too-slow')).filter(isThroughBalancer),
       ...blockedCases(match),
-      ...balancedReads(match),
+      ...affectedBalancerReads(match),
     ],
     facts: ({ view, failures }) => [
-      fact`${counted(failures, 'request')} came later than the routes allow, and none in time`,
+      factIfDefined`${countText(failures, 'request')} came later than the routes allow, and none in time`,
       singleIdentityFact(view, failures),
     ],
     // The run cannot distinguish slow nodes from providers that are all slow, so the providers are named as the alternative.
@@ -210,7 +229,7 @@ export const nodePauses = {
     explains: ({ cases }) => cases.filter(failsWith('too-slow')),
     facts: ({ failures }) => [
       // `lost` is the number of late responses, `of` the number of all responses, and `elsewhere` the number of late ones on other nodes.
-      fact`it was late ${quantity(failures, 'lost', 'time')} in ${quantity(failures, 'of', 'response')} to GET /, by up to ${listed(failures, 'ms')} ms; other nodes ${quantity(failures, 'elsewhere', 'time')}`,
+      factIfDefined`it was late ${highestWithUnit(failures, 'lost', 'time')} in ${highestWithUnit(failures, 'of', 'response')} to GET /, by up to ${joinDistinct(failures, 'ms')} ms; other nodes ${highestWithUnit(failures, 'elsewhere', 'time')}`,
     ],
     comparedWith: 'same-checks',
   },
@@ -229,29 +248,34 @@ export const requestsDelayed = {
     component: 'node',
     codes: ['delayed'],
     explains: (match) => [
-      ...[...match.cases, ...servedByNodes(match)].filter(isLate),
-      ...balancedChats(match, isLate),
-      ...heldStreams(match),
-      ...(match.cases.some(isLate) ? blockedCases(match) : []),
+      ...[...match.cases, ...casesServedByNodes(match)].filter(isSlowOrTimedOut),
+      ...affectedBalancerChats(match, isSlowOrTimedOut),
+      ...streamsHiddenByDelay(match),
+      ...(match.cases.some(isSlowOrTimedOut) ? blockedCases(match) : []),
     ],
     comparedWith: 'same-checks',
   },
   // `needs` lists the stores that the delayed requests depend on.
-  values: { needs: fromFailures('needs') },
+  values: { needs: listFromFailures('needs') },
   variants: {
     store: {
-      when: ({ failures }) => failures.some((testCase) => texts(testCase, 'needs').length > 0),
+      when: ({ failures }) => failures.some((testCase) => dataStrings(testCase, 'needs').length > 0),
       title: '{suspect} responds late to requests that need {needs}',
       firstCheck:
         'Measure the round trip time from the machine of {suspect} to {needs} for a minute, and compare it with that of another node.',
     },
-    'beyond-limits': { when: ({ cases }) => cases.some(isLate), severity: 'error' },
+    'beyond-limits': { when: ({ cases }) => cases.some(isSlowOrTimedOut), severity: 'error' },
     balancer: {
       title: 'Some requests are delayed through the balancer',
       layer: 'balancer',
       firstCheck:
         "Look at the load of the balancer's machine, at reloads of its configuration, and at rules that inspect the quoted request.",
-      detect: { component: 'balancer', codes: ['delayed'], where: (testCase) => !hasData(testCase, 'servedNode'), explains: heldStreams },
+      detect: {
+        component: 'balancer',
+        codes: ['delayed'],
+        where: (testCase) => !hasDataField(testCase, 'servedNode'),
+        explains: streamsHiddenByDelay,
+      },
     },
     link: {
       title: 'Requests are delayed between the balancer and {suspect}',
@@ -260,9 +284,9 @@ export const requestsDelayed = {
       detect: {
         component: 'balancer',
         codes: ['delayed'],
-        where: (testCase) => hasData(testCase, 'servedNode'),
-        explains: heldStreams,
-        suspects: ({ failures }) => [balancerSuspect, nodeSuspect(listed(failures, 'servedNode') ?? '')],
+        where: (testCase) => hasDataField(testCase, 'servedNode'),
+        explains: streamsHiddenByDelay,
+        suspects: ({ failures }) => [balancerSuspect, nodeSuspect(joinDistinct(failures, 'servedNode') ?? '')],
       },
     },
   },
@@ -292,22 +316,22 @@ export const nodeRequestsHang = {
       if (!acceptsConnections(cases)) return false;
       const chatsThatPassElsewhere = failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase));
       const hasOnlyTimeouts = cases.filter(failsWith('no-answer')).every(timedOut);
-      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && passed(testCase));
+      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
       return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
     },
     explains: (match) => [
       ...blockedCases(match),
-      ...balancedChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
-      ...balancedReads(match),
-      ...cacheReads(match),
+      ...affectedBalancerChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
     ],
     facts({ view, failures, cases }) {
       const chats = failures.filter(isChat);
       const userLookups = userTokenProbes(view, cases);
       return [
-        fact`it accepted ${counted(chats, 'chat')} over ${listed(chats, providerOf)} and responded to none; every new connection was accepted`,
+        factIfDefined`it accepted ${countText(chats, 'chat')} over ${joinDistinct(chats, providerOf)} and responded to none; every new connection was accepted`,
         factIf(listingsHang(failures), 'its listings of models hang as well'),
-        factIf(userLookups.length > 0 && userLookups.every(passed), 'it looks users up, so the database is not the cause'),
+        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'it looks users up, so the database is not the cause'),
       ];
     },
   },
@@ -318,7 +342,7 @@ export const nodeRequestsHang = {
         failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
         failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
       facts: ({ failures }) => [
-        fact`${counted(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
+        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
       ],
       title: '{suspect} stopped responding during the run',
       firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',

@@ -1,13 +1,13 @@
-import { failsWith, passed } from '../../../judge/result-queries.js';
+import { failsWith, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { atMost, fact, listed } from '../../describe/fact-text.js';
+import { factIfDefined, firstDistinctLines, joinDistinct } from '../../describe/fact-text.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
 import { decisiveExchange } from '../../facts/gateway-responses.js';
 import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { resendChat } from '../next-commands.js';
+import { suggestResendingChat } from '../next-commands.js';
 
 // Defines the findings for streamed responses that are buffered or truncated.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
@@ -29,7 +29,7 @@ function relayedByBalancer(view: RunView, failsAlike: (testCase: JudgedCase) => 
 }
 
 const describeBufferedStream = (testCase: JudgedCase): string | undefined =>
-  fact`a complete stream arrived within ${listed(testCase, 'spreadMs')} ms in each of ${listed(testCase, 'tries')} tries`;
+  factIfDefined`a complete stream arrived within ${joinDistinct(testCase, 'spreadMs')} ms in each of ${joinDistinct(testCase, 'tries')} tries`;
 
 function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
   const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
@@ -38,11 +38,11 @@ function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
 
 /** Describes the same stream from one node that completes it, for comparison. */
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
-  const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(passed) ?? []);
+  const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(
-    (testCase) => fact`from ${testCase.cell.node} ${listed(testCase, 'pieces')} chunks arrived, and the stream was complete`,
+    (testCase) => factIfDefined`from ${testCase.cell.node} ${joinDistinct(testCase, 'pieces')} chunks arrived, and the stream was complete`,
   );
-  return atMost(1, descriptions);
+  return firstDistinctLines(1, descriptions);
 }
 
 export const balancerBuffersStreams = {
@@ -63,13 +63,14 @@ export const balancerBuffersStreams = {
     codes: ['buffered'],
     where: isCausedByBalancer,
     facts: ({ failures }) =>
-      atMost(
+      firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
         failures.map(
-          (testCase) => fact`through the balancer ${describeBufferedStream(testCase)}, directly over ${listed(testCase, 'elsewhereMs')} ms`,
+          (testCase) =>
+            factIfDefined`through the balancer ${describeBufferedStream(testCase)}, directly over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
         ),
       ),
-    next: resendChat,
+    next: suggestResendingChat,
   },
   variants: {
     // Buffering is an error if the cluster file declares that a route must stream.
@@ -95,14 +96,14 @@ export const nodeBuffersStreams = {
     where: (testCase, view) => passesOnSomeNode(view, testCase),
     explains: ({ view }) => relayedByBalancer(view, failsWith('buffered')),
     facts: ({ failures }) =>
-      atMost(
+      firstDistinctLines(
         MAX_NODE_EXAMPLES,
         failures.map(
           (testCase) =>
-            fact`from ${testCase.cell.node} ${describeBufferedStream(testCase)}, from other nodes over ${listed(testCase, 'elsewhereMs')} ms`,
+            factIfDefined`from ${testCase.cell.node} ${describeBufferedStream(testCase)}, from other nodes over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
         ),
       ),
-    next: resendChat,
+    next: suggestResendingChat,
   },
 } as const satisfies FindingDefinition;
 
@@ -123,13 +124,13 @@ export const balancerCutsStreams = {
     component: 'balancer',
     where: (testCase, view) => isCutStream(view, testCase) && isCausedByBalancer(testCase, view),
     facts: (match) => [
-      ...atMost(
+      ...firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
         match.failures.map((testCase) => `through the balancer ${describeTruncatedStream(match.view, testCase)}`),
       ),
       ...describeCompleteStream(match),
     ],
-    next: resendChat,
+    next: suggestResendingChat,
   },
 } as const satisfies FindingDefinition;
 
@@ -151,12 +152,12 @@ export const nodeCutsStreams = {
     where: (testCase, view) => isCutStream(view, testCase) && passesOnSomeNode(view, testCase),
     explains: ({ view }) => relayedByBalancer(view, (testCase) => isCutStream(view, testCase)),
     facts: (match) => [
-      ...atMost(
+      ...firstDistinctLines(
         MAX_NODE_EXAMPLES,
         match.failures.map((testCase) => `from ${testCase.cell.node} ${describeTruncatedStream(match.view, testCase)}`),
       ),
       ...describeCompleteStream(match),
     ],
-    next: resendChat,
+    next: suggestResendingChat,
   },
 } as const satisfies FindingDefinition;

@@ -1,5 +1,5 @@
 import { sumBy, uniqBy } from 'es-toolkit';
-import { failed, failsWith, isChat, passed, text, unique } from '../../../judge/result-queries.js';
+import { dataString, failsWith, isChat, isFailedCase, isPassedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { describeAlternatives } from '../../describe/alternatives-text.js';
@@ -109,7 +109,7 @@ function asServerError(finding: NamedFinding): NamedFinding {
 }
 
 function areServerErrors(view: RunView, { cells }: Attribution): boolean {
-  const failures = cells.filter(failed);
+  const failures = cells.filter(isFailedCase);
   return failures.length > 0 && errorResponsesOf(view, failures).filter(isBareServerError).length === failures.length;
 }
 
@@ -120,12 +120,12 @@ function areServerErrors(view: RunView, { cells }: Attribution): boolean {
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
   const { culprits, cells, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
-  const [provider, ...others] = unique(cells.filter(failed).map(({ factors }) => factors.provider));
+  const [provider, ...others] = unique(cells.filter(isFailedCase).map(({ factors }) => factors.provider));
   const usedOneProvider = provider !== undefined && others.length === 0;
   const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
   if (!usedOneProvider || hasProviderRival) return attribution;
   const isCompletedByProvider = (testCase: JudgedCase): boolean =>
-    isChat(testCase) && passed(testCase) && (testCase.factors.provider ?? text(testCase, 'servedProvider')) === provider;
+    isChat(testCase) && isPassedCase(testCase) && (testCase.factors.provider ?? dataString(testCase, 'servedProvider')) === provider;
   if (view.cells.some(isCompletedByProvider)) return attribution;
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
@@ -156,7 +156,7 @@ const describeCodes = (attribution: Attribution): string => {
 
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
 function definiteReasonsOf({ cells }: Attribution): readonly string[] {
-  const concluded = cells.filter((testCase) => failed(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
+  const concluded = cells.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
   return uniqBy(concluded, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
 }
 

@@ -1,4 +1,4 @@
-import { groupedBy, providersOf, servedNode, unique } from '../../../judge/result-queries.js';
+import { groupedBy, providersOf, servingNodeOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
 import { isProviderCode } from '../../facts/controls.js';
@@ -7,7 +7,7 @@ import type { StoresOf } from '../../facts/needed-stores.js';
 import type { LocateOptions } from '../investigate.js';
 import { type Located, type LocatedCause, locate } from '../locate.js';
 import { type ComparedFactor, isBlockedByCooldown, isFailure, mayBeChance, observationsOf } from './observations.js';
-import { componentsOf, everything, isComponent } from './suspect-components.js';
+import { componentsOf, isComponent, WHOLE_CLUSTER_SUSPECT } from './suspect-components.js';
 
 // Applies the statistical engine (`locate`) to the failed test cases that no hand-written rule explains, and merges the causes that it finds.
 // A suspect is a component with a kind (`factor`, such as node) and a name (`level`, such as aisbf-2). A store is MySQL or Redis.
@@ -116,7 +116,7 @@ function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<
   if (first === undefined || nodes.size < 2 || named.size < nodes.size) return attributions;
   const all: Attribution = {
     kind: 'everything',
-    culprits: [everything],
+    culprits: [WHOLE_CLUSTER_SUSPECT],
     rivals: [],
     doubtful: [],
     cells: unique(onNodes.flatMap(({ cells }) => cells)),
@@ -157,9 +157,9 @@ const blamesOnlyStore = ({ culprits: [first, ...more] }: Attribution): boolean =
  */
 function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
   const result = [...attributions];
-  const failsWithoutNode = ({ cells }: Attribution): boolean => cells.some((testCase) => servedNode(testCase) === undefined);
+  const failsWithoutNode = ({ cells }: Attribution): boolean => cells.some((testCase) => servingNodeOf(testCase) === undefined);
   for (const store of attributions.filter((attribution) => blamesOnlyStore(attribution) && failsWithoutNode(attribution))) {
-    const nodes = new Set(store.cells.flatMap((testCase) => servedNode(testCase) ?? []));
+    const nodes = new Set(store.cells.flatMap((testCase) => servingNodeOf(testCase) ?? []));
     if (nodes.size === 1) continue;
     const hasSeveralNodes = nodes.size > 1;
     const storeName = store.culprits[0]?.level;
@@ -225,7 +225,7 @@ export function attributeRemainder(
   const attributions = withSameResponses(found, cases);
   const explained = new Set(attributions.flatMap(({ cells }) => cells));
   const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
-  const nodes = new Set(cases.flatMap((testCase) => servedNode(testCase) ?? []));
+  const nodes = new Set(cases.flatMap((testCase) => servingNodeOf(testCase) ?? []));
   let merged = mergeBySuspects(attributions);
   // Merging all nodes can create a second attribution to "everything", so equal suspects are merged again.
   merged = mergeBySuspects(mergeAllNodes(merged, nodes));

@@ -6,7 +6,7 @@ import { failing } from '../../../../testing/stored/given-results.js';
 import { healthy, stored } from '../../../../testing/stored/records.js';
 import { withResults } from '../../../../testing/stored/with-results.js';
 import type { RunView } from '../../../judge/run-view.js';
-import { namedProviders, possibleServingProviders } from '../../facts/served-provider.js';
+import { possibleServingProviders, selfIdentifyingProviders } from '../../facts/served-provider.js';
 import { attributionsOf } from './remainder.js';
 
 /** Returns the suspects that the statistical engine finds without any rule. */
@@ -25,7 +25,9 @@ it('infers that a response without a provider name came from the only provider t
   }).view;
   const own = cells.filter(({ cell }) => cell.route === 'support-private');
   expect(new Set(own.flatMap(({ factors }) => factors.candidates))).toEqual(new Set(['alpha', 'beta']));
-  expect(new Set(own.flatMap((testCase) => possibleServingProviders(testCase, namedProviders(cells))))).toEqual(new Set(['beta']));
+  expect(new Set(own.flatMap((testCase) => possibleServingProviders(testCase, selfIdentifyingProviders(cells))))).toEqual(
+    new Set(['beta']),
+  );
 });
 
 it('merges one more failing node into a store that fails directly and on several nodes', () => {

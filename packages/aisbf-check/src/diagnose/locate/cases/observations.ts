@@ -1,13 +1,13 @@
 import {
-  count,
+  dataNumber,
+  dataObject,
+  dataString,
   hasCode,
-  failed as hasFailed,
-  judged,
-  map,
-  numberIn,
+  isFailedCase as hasFailed,
+  isConclusive,
+  numberAtKey,
   type ResultCode,
-  servedNode,
-  text,
+  servingNodeOf,
   unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
@@ -15,7 +15,7 @@ import type { Json } from '../../../model/test-result.js';
 import { isProviderCode } from '../../facts/controls.js';
 import { countedFactors, levelsOf } from '../../facts/factors.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
-import { namedProviders, possibleServingProviders } from '../../facts/served-provider.js';
+import { possibleServingProviders, selfIdentifyingProviders } from '../../facts/served-provider.js';
 import type { LevelExposure, Observation } from '../observation.js';
 
 // Converts test results into observations, the input of the statistical search for causes. An observation says that `failed` out of `of`
@@ -32,8 +32,8 @@ interface Counts {
 
 /** Reads request counts from result data. Checks report their failures under either `failed` or `lost`. */
 const countsIn = (entry: Json): Counts => ({
-  failed: Math.max(numberIn(entry, 'failed'), numberIn(entry, 'lost')),
-  of: numberIn(entry, 'of'),
+  failed: Math.max(numberAtKey(entry, 'failed'), numberAtKey(entry, 'lost')),
+  of: numberAtKey(entry, 'of'),
 });
 
 /** The context that is needed to find the components on the path of a test case. */
@@ -45,7 +45,7 @@ interface Paths {
 
 /** Returns the nodes that a test case involves. A read from the shared cache also involves the node that wrote the entry. */
 function involvedNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
-  const writer = text(testCase, 'writer');
+  const writer = dataString(testCase, 'writer');
   return node !== undefined ? [node] : unique([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
 }
 
@@ -77,7 +77,7 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
 }
 
 /** True if the request went through a balancer that does not name the node it chose. */
-const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
+const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
 /** A single request can fail with these result codes by chance. */
 const CHANCE_CODES: readonly ResultCode[] = [
@@ -113,12 +113,12 @@ function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths:
     const hasFailures = counts.some(({ failed }) => failed > 0);
     return hasRequests && hasFailures === isFailure(testCase);
   };
-  const byNode = Object.entries(map(testCase, 'byNode')).map(([node, counts]) => ({
+  const byNode = Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => ({
     met: exposuresOf(testCase, node, paths),
     ...countsIn(counts),
   }));
   if (matchesResult(byNode)) return byNode;
-  const reported = { failed: Math.max(count(testCase, 'failed'), count(testCase, 'lost')), of: count(testCase, 'of') };
+  const reported = { failed: Math.max(dataNumber(testCase, 'failed'), dataNumber(testCase, 'lost')), of: dataNumber(testCase, 'of') };
   const weight = isFailure(testCase) && !mayBeChance(testCase) ? CERTAIN_FAILURE_WEIGHT : 1;
   const { failed, of } = testCase.attempts ?? { failed: isFailure(testCase) ? 1 : 0, of: 1 };
   const counts = matchesResult([reported]) ? reported : { failed: failed * weight, of: of * weight };
@@ -135,7 +135,7 @@ export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
 /** True if the request was skipped because its target was always slow. It would have been slow too. */
-const isSkippedAsSlow = (testCase: JudgedCase): boolean => text(testCase, 'because') === 'known-slow';
+const isSkippedAsSlow = (testCase: JudgedCase): boolean => dataString(testCase, 'because') === 'known-slow';
 
 const impliesFailure = (testCase: JudgedCase): boolean =>
   isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
@@ -144,7 +144,7 @@ const impliesFailure = (testCase: JudgedCase): boolean =>
 export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
 
 /** True if the test case is evidence for or against a component. */
-export const isInformativeCase = (testCase: JudgedCase): boolean => judged(testCase) || impliesFailure(testCase);
+export const isInformativeCase = (testCase: JudgedCase): boolean => isConclusive(testCase) || impliesFailure(testCase);
 
 /** Converts test cases to the input of the statistical engine: failure counts by factor level, each paired with its test case. */
 export function observationsOf(
@@ -153,7 +153,7 @@ export function observationsOf(
 ): readonly { readonly cell: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
   // A balancer without failures may be avoiding a broken node, so its requests are no evidence in favour of any node.
   const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
-  const paths = { storesOf, named: namedProviders(cases) };
+  const paths = { storesOf, named: selfIdentifyingProviders(cases) };
   return cases.flatMap((testCase) => {
     const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && hasUnknownNode(testCase) ? ['node'] : [];
     return toObservations(testCase, unknownFactors, paths).map((observation) => ({ cell: testCase, observation }));

@@ -1,4 +1,13 @@
-import { directCasesOn, failed, isNodesOwnError, isUser, nodesOf, passed, servedNode, unique } from '../../../judge/result-queries.js';
+import {
+  directCasesOn,
+  isFailedCase,
+  isNodesOwnError,
+  isPassedCase,
+  isUser,
+  probedNodesOf,
+  servingNodeOf,
+  unique,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { neededStores } from '../../facts/needed-stores.js';
@@ -9,7 +18,7 @@ import { isBlockedByCooldown, isFailure, isInformativeCase } from './observation
 // `culprits` (a kind, `factor`, and a name, `level`), lists alternative suspects (`rivals`), and holds the explained test cases (`cells`).
 
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passing ones are included for comparison. */
-export function remainderOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
+export function unexplainedCasesOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   const unexplained = testCases.filter(({ id }) => !explained.has(id));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
   return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
@@ -33,21 +42,21 @@ function isWorthReporting({ kind, culprits, rivals, cells: testCases }: Attribut
 function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly Attribution[] {
   const needsDatabase = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
   const errors = cases.filter(isNodesOwnError);
-  const nodes = unique(errors.flatMap((testCase) => servedNode(testCase) ?? []));
-  const affectsMostNodes = nodes.length >= 2 && nodes.length > nodesOf(view).length / 2;
+  const nodes = unique(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
+  const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   const callers = unique(errors.flatMap(({ cell }) => cell.identity ?? []));
   // If only some nodes fail and they never reach the database, their link to it is broken instead.
   const servesSomeUser = (node: string): boolean =>
-    directCasesOn(view, node).some((testCase) => passed(testCase) && isUser(view, testCase.cell.identity));
-  const isDatabaseAtFault = nodes.length === nodesOf(view).length || nodes.every(servesSomeUser);
+    directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.cell.identity));
+  const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);
   if (callers.length < 2 || !isDatabaseAtFault) return [];
   return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: errors }];
 }
 
 /** Finds the most likely causes of the failures that no rule explains. */
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {
-  const remainder = remainderOf(view, explained);
+  const remainder = unexplainedCasesOf(view, explained);
   if (remainder.length === 0) return [];
   const [databaseCause] = databaseErrors(view, remainder);
   if (databaseCause !== undefined) {
@@ -55,6 +64,6 @@ export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): r
     return mergeBySuspects([databaseCause, ...attributionsOf(view, nowExplained)]);
   }
   return attributeRemainder(remainder, (testCase) => neededStores(view, testCase)).filter(
-    (attribution) => attribution.cells.some(failed) || isWorthReporting(attribution),
+    (attribution) => attribution.cells.some(isFailedCase) || isWorthReporting(attribution),
   );
 }

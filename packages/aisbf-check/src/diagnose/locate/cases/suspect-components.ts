@@ -1,4 +1,4 @@
-import { providersOf, servedNode, unique } from '../../../judge/result-queries.js';
+import { providersOf, servingNodeOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Suspect } from '../../../model/finding.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
@@ -8,7 +8,7 @@ import type { ComparedFactor } from './observations.js';
 // such as node) and a name (`level`, such as aisbf-2). The factor `entry` is how a request entered the cluster: `direct` or `balancer`.
 
 /** The suspect that stands for the whole cluster. */
-export const everything: Suspect = { factor: 'everything', level: '*' };
+export const WHOLE_CLUSTER_SUSPECT: Suspect = { factor: 'everything', level: '*' };
 
 const balancer: Suspect = { factor: 'entry', level: 'balancer' };
 
@@ -30,7 +30,7 @@ function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | u
     return level !== undefined && otherLevels.length === 0 ? { factor, level } : undefined;
   };
   const nodesOfCase = (testCase: JudgedCase): readonly string[] => {
-    const node = servedNode(testCase);
+    const node = servingNodeOf(testCase);
     return node === undefined ? [] : [node];
   };
   return (
@@ -57,5 +57,5 @@ export function componentsOf(cause: Levels, cases: readonly JudgedCase[], stores
   // If a node fails only through the balancer, the link between the two is the suspect.
   const failsOnlyThroughBalancer = hasNode && components.length === 1 && allUseBalancer(cases);
   if (failsOnlyThroughBalancer) return [balancer, ...components];
-  return components.length > 0 ? components : [sharedBy(cases, storesOf) ?? everything];
+  return components.length > 0 ? components : [sharedBy(cases, storesOf) ?? WHOLE_CLUSTER_SUSPECT];
 }

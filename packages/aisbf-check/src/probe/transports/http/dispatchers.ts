@@ -2,9 +2,9 @@ import type { LookupFunction } from 'node:net';
 import { type Dispatcher, Pool } from 'undici';
 import type { Limits } from '../../../cluster-file/cluster.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
-import { oncePer } from '../../../model/once.js';
+import { memoizePerObject } from '../../../model/once.js';
 import { connectorTo } from './connectors.js';
-import { sharedLookup } from './dns-cache.js';
+import { createCachedDnsLookup } from './dns-cache.js';
 import type { HttpTarget } from './http-target.js';
 
 const MAX_HEADER_BYTES = 64 * 1024;
@@ -15,7 +15,7 @@ const KEEP_ALIVE_MS = 2_000;
 export class Dispatchers {
   readonly #pools = new Map<string, Promise<Dispatcher>>();
   readonly #retired = new Set<Promise<Dispatcher>>();
-  readonly #lookup: LookupFunction = sharedLookup();
+  readonly #lookup: LookupFunction = createCachedDnsLookup();
 
   constructor(readonly limits: Limits) {}
 
@@ -71,4 +71,4 @@ export class Dispatchers {
 }
 
 /** Returns the key of a target's pool. `memoizePerObject` caches it for each target object. */
-const keyOf = oncePer((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));
+const keyOf = memoizePerObject((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));

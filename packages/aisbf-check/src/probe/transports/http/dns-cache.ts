@@ -5,7 +5,7 @@ import type { LookupFunction } from 'node:net';
  * Returns a DNS lookup that resolves each name once per run. Node runs lookups in a pool of 4 threads, so repeated lookups of one
  * unresolvable name would otherwise delay those of healthy nodes.
  */
-export function sharedLookup(): LookupFunction {
+export function createCachedDnsLookup(): LookupFunction {
   const cache = new Map<string, Promise<readonly LookupAddress[]>>();
   const addressesOf = (hostname: string): Promise<readonly LookupAddress[]> => {
     const cached = cache.get(hostname);

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
-import { plainTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
+import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
 import { LISTED_FIELDS } from '../../../contracts/listed-fields.js';
 import { destinationName } from '../../../model/key.js';
 import type { HttpResponse, Outcome } from '../../../model/observation.js';
@@ -124,7 +124,7 @@ export class HttpProbe {
     const request = withSecretsInRequest(recorded, this.tokens.redactor);
     const {
       isUninterruptible = false,
-      timeouts = plainTimeouts(this.cluster.limits),
+      timeouts = nonChatTimeouts(this.cluster.limits),
       headersTimeoutMs,
       extension,
       userAgent,

@@ -2,7 +2,7 @@ import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Destination } from '../../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
-import { type ProxyRoute, routeTo } from './proxy-route.js';
+import { type ProxyRoute, proxyRouteTo } from './proxy-route.js';
 
 /** The address and connection settings of a node, the balancer or a neighbouring cluster. */
 export interface HttpTarget {
@@ -23,7 +23,7 @@ interface Declared {
 }
 
 function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTarget {
-  const route = routeTo(url, host, proxy);
+  const route = proxyRouteTo(url, host, proxy);
   return {
     url: new URL(url),
     origin: new URL(url).origin,

@@ -11,7 +11,7 @@ export interface ProxyRoute {
 }
 
 /** Returns undefined for a direct connection. @param host the Host header to send */
-export function routeTo(url: string, host: string | undefined, setting: ProxySetting | undefined): ProxyRoute | undefined {
+export function proxyRouteTo(url: string, host: string | undefined, setting: ProxySetting | undefined): ProxyRoute | undefined {
   const proxy = proxyFor(url, setting);
   if (proxy === undefined) return undefined;
   return { kind: isForwarded(url, host, setting) ? 'forward' : 'tunnel', proxy };

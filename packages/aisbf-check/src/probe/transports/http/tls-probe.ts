@@ -9,7 +9,7 @@ import { UNNAMED_CERTIFICATE_ERROR } from '../error-codes.js';
 import { certificatesOf } from './certificates.js';
 import { classifyHttpError } from './classify-http.js';
 import { Deadline, RequestAborted } from './deadline.js';
-import { sharedLookup } from './dns-cache.js';
+import { createCachedDnsLookup } from './dns-cache.js';
 import { httpTargetOf } from './http-target.js';
 import { sentServerName, serverNameOf } from './server-name.js';
 import { tlsOptions } from './tls-options.js';
@@ -19,7 +19,7 @@ const HTTPS_PORT = 443;
 
 /** Makes a TLS handshake like that of a request, but reports a bad certificate instead of rejecting it. It sends no data. */
 export class TlsProbe {
-  readonly #lookup = sharedLookup();
+  readonly #lookup = createCachedDnsLookup();
 
   constructor(readonly cluster: Cluster) {}
 

@@ -1,10 +1,10 @@
 import type { BracketResponse, Observation, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest } from '../../../model/probe-request.js';
-import { forbiddenEffect, withheld } from '../../scheduler/permissions.js';
+import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
 import { bearerKey, tokenLocks } from '../../scheduler/required-locks.js';
 import type { Session } from '../../session.js';
 import { safeOutcome } from '../safe-outcome.js';
-import { forbiddenByHarm, interrupted, sendHttp } from '../send-http.js';
+import { sendHttp, skipIfHarmful, skipIfInterrupted } from '../send-http.js';
 import { readInSequence, runStatement } from '../send-store.js';
 import { readAfter, readMeanwhile } from './bracket-reads.js';
 import { Teardown } from './teardown.js';
@@ -55,14 +55,14 @@ function skipIfForbidden(session: Session, state: BracketState): void {
   const unsent = bracket.stimuli.filter((stimulus) => mustSend(session, stimulus, [bracket]));
   const shortfall = session.budget.shortfallFor(unsent);
   const ended =
-    forbiddenEffect(bracket, session.cluster.allow) ??
-    (shortfall === undefined ? skipIfRedisIsDown(session, bracket) : withheld('budget', shortfall));
+    skipIfEffectForbidden(bracket, session.cluster.allow) ??
+    (shortfall === undefined ? skipIfRedisIsDown(session, bracket) : withheldOutcome('budget', shortfall));
   if (ended) {
     state.ended = ended;
     return;
   }
   for (const stimulus of unsent) {
-    const skipped = forbiddenByHarm(session, stimulus);
+    const skipped = skipIfHarmful(session, stimulus);
     if (!skipped) continue;
     state.ended ??= skipped;
     session.observe(stimulus, skipped, session.now());
@@ -80,7 +80,7 @@ function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly Br
 }
 
 async function runSteps(session: Session, states: readonly BracketState[]): Promise<void> {
-  const interruption = interrupted(session);
+  const interruption = skipIfInterrupted(session);
   for (const state of stillRunning(states)) if (interruption) state.ended = interruption;
   const started = stillRunning(states);
   try {

@@ -1,14 +1,14 @@
 import { meetsResponseCondition } from '../../../checks/core/response-condition.js';
-import { pauseAfter } from '../../../checks/core/retries.js';
+import { pauseMsAfterPolls } from '../../../checks/core/retries.js';
 import type { ConvergenceResponse, Outcome, Watched } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../../../model/probe-request.js';
-import { forbiddenEffect, withheld } from '../../scheduler/permissions.js';
+import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
 import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { sendCleanupRequest } from '../send-cleanup.js';
-import { interrupted, type SentRequest, sendUnrecorded } from '../send-http.js';
+import { type SentRequest, sendUnrecorded, skipIfInterrupted } from '../send-http.js';
 import { readInSequence, runStatement } from '../send-store.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
@@ -19,7 +19,7 @@ import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
  */
 export async function runConvergence(session: Session, request: ConvergenceRequest): Promise<void> {
   const fromMs = session.now();
-  const skipped = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session) ?? skipIfOverBudget(session, request);
+  const skipped = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOverBudget(session, request);
   if (skipped) {
     session.observe(request, skipped, fromMs);
     return;
@@ -49,7 +49,7 @@ function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Ou
   const sent = watchers.flatMap(({ first: preparation = [], ask: pollRequest }) => [...preparation, pollRequest]);
   const httpRequests = sent.filter((step) => step.kind === 'http');
   const shortfall = session.budget.shortfallFor(httpRequests);
-  return shortfall === undefined ? undefined : withheld('budget', shortfall);
+  return shortfall === undefined ? undefined : withheldOutcome('budget', shortfall);
 }
 
 /** Runs the steps in order, and returns the outcome of the first that fails. */
@@ -117,7 +117,7 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
       result: { attempt, count, sentMs, cameMs, isShown },
       // Polling continues only while there is time and the response still shows the old state.
       isFinal: isShown || sentMs >= withinMs || !meetsResponseCondition(request, attempt.outcome, oldState),
-      pauseMs: Math.min(pauseAfter(count), Math.max(1, withinMs - cameMs)),
+      pauseMs: Math.min(pauseMsAfterPolls(count), Math.max(1, withinMs - cameMs)),
     };
   });
   session.observe(request, last.attempt.outcome, last.attempt.fromMs, last.attempt.sent);
@@ -129,7 +129,7 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
 async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
   if (step.kind === 'http') return sendUnrecorded(session, step);
   const fromMs = session.now();
-  return { outcome: interrupted(session) ?? (await safeOutcome(() => readInSequence(session, step))), fromMs, sent: { attempt: 1 } };
+  return { outcome: skipIfInterrupted(session) ?? (await safeOutcome(() => readInSequence(session, step))), fromMs, sent: { attempt: 1 } };
 }
 
 /** Detects a removal that succeeded by its response, while the database kept showing the row for the whole declared time. */

@@ -2,7 +2,7 @@ import type { Outcome } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import { matchesStatus } from '../../../model/status-pattern.js';
 import type { StepOptions } from '../../../model/step-options.js';
-import { forbiddenEffect } from '../../scheduler/permissions.js';
+import { skipIfEffectForbidden } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
 import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
@@ -35,7 +35,8 @@ async function sendCleanup(session: Session, request: HttpRequest, cleanup: Clea
 /** Sends and records a writing step of a spec. An interruption does not abort it, because the node could store the write after its cleanup. */
 export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {
   const { cleanup, writes = [] } = request.step ?? {};
-  if (cleanup !== undefined && forbiddenEffect(request, session.cluster.allow) === undefined) return sendCleanup(session, request, cleanup);
+  if (cleanup !== undefined && skipIfEffectForbidden(request, session.cluster.allow) === undefined)
+    return sendCleanup(session, request, cleanup);
   session.uninterruptible.add(request.key);
   await session.specWrites.write(writes, async () => (await sendHttp(session, request)).outcome);
 }

@@ -4,7 +4,7 @@ import type { SqlRequest } from '../../../model/probe-request.js';
 import { NeedMissing, type Tokens } from '../tokens.js';
 import { LockedTables } from './locked-tables.js';
 import { MysqlAccount } from './mysql-account.js';
-import { storeUnanswered } from './store-outcome.js';
+import { outcomeOfStoreError } from './store-outcome.js';
 import { StoreReachability } from './store-reachability.js';
 
 function toRecordableValue(value: unknown): string | number | null {
@@ -54,7 +54,7 @@ export class MysqlProbe {
       const rows = result.map((row: object) => toRecordableRow(row));
       return { kind: 'answered', answer: { kind: 'sql', rows, ...times } };
     } catch (thrown) {
-      return storeUnanswered(thrown, SETTINGS[request.account]);
+      return outcomeOfStoreError(thrown, SETTINGS[request.account]);
     }
   }
 

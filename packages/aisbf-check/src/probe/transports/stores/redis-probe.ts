@@ -5,12 +5,12 @@ import type { Outcome, RedisResponse } from '../../../model/observation.js';
 import type { RedisRequest } from '../../../model/probe-request.js';
 import type { Secret } from '../../../model/secret.js';
 import type { TestDataEvent, TestDataState } from '../../../model/test-data.js';
-import { withheld } from '../../scheduler/permissions.js';
+import { withheldOutcome } from '../../scheduler/permissions.js';
 import { NeedMissing } from '../tokens.js';
 import { countByPrefix } from './count-prefixes.js';
 import { CANARY_SECONDS, RedisWatch } from './redis-watch.js';
 import { scanKeys } from './scan-keys.js';
-import { classifyStoreError, hungUp, storeUnanswered, TlsMismatch } from './store-outcome.js';
+import { classifyStoreError, outcomeOfStoreError, TlsMismatch, wasClosedByServer } from './store-outcome.js';
 import { StoreReachability } from './store-reachability.js';
 import { addressOf, redisTls } from './store-tls.js';
 import { speaksPlainRedis, speaksTls } from './tls-or-plain.js';
@@ -59,9 +59,9 @@ export class RedisProbe {
       return answered(await this.#read(url, op));
     } catch (thrown) {
       // A `withheld` outcome means that the probe was not sent.
-      if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
+      if (op.name === 'watch' && this.signal.aborted) return withheldOutcome('interrupted', 'the run ended before Redis was watched');
       const tlsMismatch = await this.#detectTlsMismatch(url, thrown);
-      return storeUnanswered(tlsMismatch ?? thrown, 'redis.url');
+      return outcomeOfStoreError(tlsMismatch ?? thrown, 'redis.url');
     }
   }
 
@@ -138,7 +138,7 @@ export class RedisProbe {
     const { storeTimeoutMs } = this.cluster.limits;
     const isTls = this.#tlsOf(url) !== undefined;
     // A TLS client times out at a plain server, and a TLS server hangs up on a plain client.
-    const mayBeMismatch = isTls ? classifyStoreError(thrown) === 'store-timeout' : hungUp(thrown);
+    const mayBeMismatch = isTls ? classifyStoreError(thrown) === 'store-timeout' : wasClosedByServer(thrown);
     if (!mayBeMismatch) return undefined;
     this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(address, storeTimeoutMs) : speaksTls(address, storeTimeoutMs);
     if (!(await this.#hasTlsMismatch)) return undefined;

@@ -119,14 +119,14 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
 }
 
 /** Returns true if the server accepted the connection and then closed it. */
-export function hungUp(thrown: unknown): boolean {
+export function wasClosedByServer(thrown: unknown): boolean {
   if (classifyStoreError(thrown) !== 'store-refused') return false;
   if (codesOf(thrown).some((code) => code === 'ECONNRESET' || code === 'EPIPE')) return true;
   return thrown instanceof Error && /^(Connection is closed|Stream isn't writeable|Socket closed)/.test(thrown.message);
 }
 
 /** Converts a store's error to an outcome. @param setting the key of the cluster file that holds the store's URL */
-export const storeUnanswered = (thrown: unknown, setting: string): Outcome => ({
+export const outcomeOfStoreError = (thrown: unknown, setting: string): Outcome => ({
   kind: 'unanswered',
   class: classifyStoreError(thrown),
   message: describeThrown(thrown),
