@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import stringify from 'fast-json-stable-stringify';
-import type { Bearer, Destination } from './probe-request.js';
+import type { Bearer, Destination, ProbeRequest } from './probe-request.js';
 
 /** The fields that identify an HTTP request. Requests with equal parts get the same key, and are sent only once. */
 export interface KeyParts {
@@ -30,6 +30,9 @@ export function destinationName(to: Destination): string {
   if (to.kind === 'node') return to.id;
   return to.kind === 'balancer' ? 'balancer' : `neighbour:${to.name}`;
 }
+
+/** Returns the name of a probe's target: a node, the balancer, a neighbouring cluster, `sql` or `redis`. */
+export const targetName = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
 /** These names are part of the keys in stored records, so they must not be reworded. */
 function bearerName(bearer: Bearer): string {

@@ -21,6 +21,8 @@ export function countSeparateIncidents(spans: readonly TimeSpan[]): number {
 
 export const spanLengthMs = ({ fromMs, toMs }: TimeSpan): number => toMs - fromMs;
 
+export const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
+
 /** Requests that are sent concurrently start within this time of each other. */
 const SAME_MOMENT_MS = 250;
 

@@ -4,6 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
+import { quantile } from '../../patterns/quantile.js';
 import { needsTokenLookup } from '../../patterns/series.js';
 import { groupProbesByComponent, targetOf } from '../sources.js';
 import { providerComponent, type Topic, type Values } from '../topic.js';
@@ -53,9 +54,10 @@ function latencyStatistics(view: RunView, probes: readonly Observation[]): Value
   const cpuWaitShare = view.record.ended?.observer?.waitingShare ?? 0;
   const runningShare = 1 - cpuWaitShare;
   const measured = MEASURES.flatMap(({ prefix, timeOf: measure }) => {
-    const times = probes.flatMap((probe) => measure(probe) ?? []).toSorted((a, b) => a - b);
-    const quantile = (share: number, scale = 1): number => Math.round(scale * (times[Math.floor(share * times.length)] ?? 0));
-    const values = times.length < MIN_RESPONSES ? {} : { low: quantile(0.1, runningShare), median: quantile(0.5), count: times.length };
+    const times = probes.flatMap((probe) => measure(probe) ?? []);
+    const low = Math.round(runningShare * quantile(times, 0.1));
+    const median = Math.round(quantile(times, 0.5));
+    const values = times.length < MIN_RESPONSES ? {} : { low, median, count: times.length };
     return Object.entries(values).map(([name, value]) => [`${prefix}${name}`, String(value)] as const);
   });
   return Object.fromEntries(measured);

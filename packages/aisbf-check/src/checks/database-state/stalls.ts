@@ -11,6 +11,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../patterns/moments.js';
 import { lateWhileOthersFast, PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { quantile } from '../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll, type Responses } from '../core/judging.js';
@@ -71,8 +72,8 @@ const needsMysql = ({ cluster }: CheckContext, { request }: Exchange): boolean =
 
 /** Returns what a token lookup takes under the load of this run. It is the lower quartile, because a stall can delay half of them. */
 function usualDurationMs(lookups: readonly Exchange[]): number {
-  const durations = lookups.map(({ tookMs }) => tookMs).toSorted((left, right) => left - right);
-  return durations[Math.floor(durations.length / 4)] ?? 0;
+  const durations = lookups.map(({ tookMs }) => tookMs);
+  return quantile(durations, 0.25);
 }
 
 /** True if confirmation is worthwhile: requests that need MySQL were late in several periods, or no other check sent such requests. */

@@ -2,6 +2,7 @@ import type { Exchange } from '../../contracts/exchange.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { quantile } from '../../patterns/quantile.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll, together } from '../core/judging.js';
 import { fail } from '../core/results.js';
@@ -50,12 +51,6 @@ function seemsToPause(exchanges: readonly Exchange[]): boolean {
   return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && quick.has(request.path));
 }
 
-/** Returns the time within which 90% of the responses came. */
-function p90Ms(exchanges: readonly Exchange[]): number {
-  const times = exchanges.map(({ tookMs }) => tookMs).toSorted((a, b) => a - b);
-  return times[Math.floor(0.9 * times.length)] ?? 0;
-}
-
 /**
  * Compares the suspect's pauses with those of the controls. It uses `GET /`, which only the node itself or its link can delay.
  * @param trafficPerNode the requests to the suspect, followed by those to each control
@@ -71,7 +66,8 @@ function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (rea
     longestMs,
   } = pausesOf(suspect, controls.flat());
   // If the controls are often nearly as late, chance decides which node crosses the threshold for a pause.
-  const exceedsJitter = longestMs >= 2 * p90Ms(controls.flat());
+  const controlDurations = controls.flat().map(({ tookMs }) => tookMs);
+  const exceedsJitter = longestMs >= 2 * quantile(controlDurations, 0.9);
   return { pauseCount, controlPauseCount, pausesMoreOften, late, longestMs, responseCount: suspect.length, exceedsJitter };
 }
 

@@ -1,7 +1,8 @@
 import { groupBy } from 'es-toolkit';
 import type { Observation, StoreWatch } from '../../model/observation.js';
-import { spanLengthMs, type TimeSpan } from '../../patterns/moments.js';
+import { overlaps, spanLengthMs, type TimeSpan } from '../../patterns/moments.js';
 import { PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { quantile } from '../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../patterns/split.js';
 import type { Responses } from '../core/judging.js';
@@ -29,7 +30,6 @@ const spanOf = ({ atMs, durationMs }: Observation): TimeSpan => ({ fromMs: atMs,
 /** Whether `inner` lies within `outer`. It may start slightly earlier, but must clearly end first. */
 const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
   inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
-const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs && a.toMs > b.fromMs;
 
 /** Whether a request can serve as a control: a SQL statement, or an HTTP read that needs no Redis. */
 function isControl({ question: request, outcome }: Observation): boolean {
@@ -56,7 +56,7 @@ export interface LateReplyComparison {
   readonly othersMs: number;
 }
 
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
+const median = (values: readonly number[]): number => quantile(values, 0.5);
 
 /** Sorts the slow replies into those that Redis provably caused and those that it provably did not. */
 export function compareWithControls(slowReplies: readonly SlowReply[], responses: Responses): LateReplyComparison {
@@ -85,7 +85,7 @@ export function medianChatDurations(
   return { met: Math.round(median(overlapping.map(spanLengthMs))), others: Math.round(median(others.map(spanLengthMs))) };
 }
 
-/** It takes this many proven slow replies to rule out chance. */
+/** This many proven slow replies rule out chance. */
 const MIN_PROVEN = 3;
 /** This many of them must fall into the confirmation period, in which Redis and the nodes are polled side by side. */
 const MIN_CONFIRMED = 2;

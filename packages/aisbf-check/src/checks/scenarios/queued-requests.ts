@@ -5,14 +5,12 @@
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import { destinationName } from '../../model/key.js';
-import { overlapsOrJustPrecedes, type TimeSpan } from '../../patterns/moments.js';
+import { overlaps, overlapsOrJustPrecedes } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
 import type { CheckContext } from '../core/check.js';
 
 /** A response that takes less than this multiple of what the same work takes on other nodes is not delayed by its node. */
 const MAX_FACTOR_OVER_CONTROLS = 2;
-
-const overlap = (first: TimeSpan, second: TimeSpan): boolean => first.fromMs < second.toMs && second.fromMs < first.toMs;
 
 /** Returns a key that is equal for requests with the same method, path and identity, whatever their destination. */
 export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
@@ -22,7 +20,7 @@ export const requestKindOf = ({ request: { method, path, factors } }: Exchange):
 export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[]): (exchange: Exchange) => boolean {
   const logins = exchanges.filter(({ request }) => request.path === ctx.contract.dashboard.login.path);
   const loginsByNode = groupBy(logins, ({ request }) => destinationName(request.to));
-  return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlap(login, exchange)) ?? false;
+  return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlaps(login, exchange)) ?? false;
 }
 
 /** Returns a function that looks up how long a control node took, at most, for the same kind of request. Concurrent requests are preferred. */
@@ -53,7 +51,7 @@ export function withoutQueuedRequests(
   const controlDurations = controls.map(durationsOn);
   const wasQueued = (slow: Exchange): boolean => {
     if (isDuringLogin(slow)) return true;
-    const inFlight = reads.filter((read) => overlap(read, slow));
+    const inFlight = reads.filter((read) => overlaps(read, slow));
     return controlDurations.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
   };
   return exchanges.filter((exchange) => {

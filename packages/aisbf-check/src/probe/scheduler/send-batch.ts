@@ -1,5 +1,5 @@
 import { groupBy, partition } from 'es-toolkit';
-import { destinationName } from '../../model/key.js';
+import { targetName } from '../../model/key.js';
 import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
@@ -39,15 +39,13 @@ function interleave<T>(items: readonly T[], targetOf: (item: T) => string): read
 
 const isConcurrentChat = (request: SingleRequest): boolean => request.kind === 'http' && request.chat?.atOnce === true;
 
-const targetOf = (request: SingleRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
-
 /**
  * Orders requests round-robin by target, so that no target delays the others. Chats that must overlap on their node stay together:
  * under the concurrency limit, chats to other nodes would otherwise separate them.
  */
 export function inSendingOrder(requests: readonly SingleRequest[]): readonly SingleRequest[] {
   const [concurrentChats, others] = partition(requests, isConcurrentChat);
-  return [...interleave(others, targetOf), ...Object.values(groupBy(concurrentChats, targetOf)).flat()];
+  return [...interleave(others, targetName), ...Object.values(groupBy(concurrentChats, targetName)).flat()];
 }
 
 async function sendOne(session: Session, request: SingleRequest): Promise<void> {
@@ -89,7 +87,7 @@ export async function sendBatch(session: Session, requests: readonly ProbeReques
     ...requests.filter(isConvergence).map((request) => session.finishBeforeClose(runConvergence(session, request))),
     // These all start at once, because a request that waits for a lock must not delay those behind it.
     ...inSendingOrder(others).map((request) => sendOne(session, request)),
-    session.concurrency.forEach(lockFree, targetOf, (request) => sendLockFree(session, request)),
+    session.concurrency.forEach(lockFree, targetName, (request) => sendLockFree(session, request)),
   ]);
   await session.deferredWork.flush();
 }

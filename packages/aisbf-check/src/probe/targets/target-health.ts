@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { destinationName } from '../../model/key.js';
+import { destinationName, targetName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
@@ -41,9 +41,6 @@ class TargetState {
   wasLastSlow = false;
 }
 
-/** Returns the name of a probe's target: a node, the balancer, a neighbouring cluster, `sql` or `redis`. */
-const targetOf = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
-
 /**
  * Tracks the health of each target, so that a run over a sick cluster ends soon. It answers 3 questions: whether a request is still worth
  * sending, how long to wait for its response, and when other probes stop waiting for it.
@@ -57,7 +54,7 @@ export class TargetHealth {
 
   /** Learns from the outcome of an HTTP request. */
   record(request: HttpRequest, outcome: Outcome): void {
-    const target = targetOf(request);
+    const target = targetName(request);
     // A step of a user-written test (a spec) may set a short time-out or call a slow endpoint. That must not shorten other waits.
     const isLostSpecStep = request.step !== undefined && outcome.kind === 'unanswered';
     if (isLostSpecStep && request.step?.timeoutMs !== undefined) return;
@@ -101,11 +98,11 @@ export class TargetHealth {
   recordDuration(request: ProbeRequest, tookMs: number): void {
     const isChat = request.kind === 'http' && request.chat !== undefined;
     const isRedisWatch = request.kind === 'redis' && request.op.name === 'watched';
-    if (!isChat && !isRedisWatch) this.#stateOf(targetOf(request)).wasLastSlow = isSlow(tookMs, 'response');
+    if (!isChat && !isRedisWatch) this.#stateOf(targetName(request)).wasLastSlow = isSlow(tookMs, 'response');
   }
 
   wasLastReadSlow(request: ProbeRequest): boolean {
-    return this.#stateOf(targetOf(request)).wasLastSlow;
+    return this.#stateOf(targetName(request)).wasLastSlow;
   }
 
   hasTimedOut(target: string): boolean {
@@ -146,7 +143,7 @@ export class TargetHealth {
 
   /** Returns the failure to report instead of sending a request whose target, or the database lookup that it needs, was given up. */
   knownFailure(request: HttpRequest): Outcome | undefined {
-    const target = targetOf(request);
+    const target = targetName(request);
     const targetFailure = this.knownFailureOf(target);
     if (targetFailure !== undefined || !needsTokenLookup(request, this.cluster)) return targetFailure;
     const lookupFailure = this.knownFailureOf(lookupTargetOf(target));
@@ -170,7 +167,7 @@ export class TargetHealth {
    * hanging node behind a balancer would otherwise cost the full time-out on every nth request.
    */
   headersTimeoutMs(request: HttpRequest): number | undefined {
-    const state = this.#stateOf(targetOf(request));
+    const state = this.#stateOf(targetName(request));
     // A node may still be waiting for the provider of a chat, which is no reason to hurry its reads.
     const relevantTimeouts = state.timeouts - (request.chat === undefined ? state.chatTimeouts : 0);
     // If MySQL or Redis hangs, the nodes will hang too. So time-outs are shortened even before a node has timed out.
@@ -193,7 +190,7 @@ export class TargetHealth {
   overdueAfterMs(request: HttpRequest): number {
     const timeoutMs = request.chat === undefined ? this.#readTimeoutMs(request) : undefined;
     if (timeoutMs === undefined) return Number.POSITIVE_INFINITY;
-    return this.hasTimedOut(targetOf(request)) ? MIN_TIMEOUT_MS.hangingTarget : timeoutMs;
+    return this.hasTimedOut(targetName(request)) ? MIN_TIMEOUT_MS.hangingTarget : timeoutMs;
   }
 
   #readTimeoutMs(request: HttpRequest, scale = 1): number | undefined {

@@ -1,0 +1,6 @@
+/**
+ * Returns the value that `share` of the values are below, or 0 if there are none. A share of 0.5 gives the median.
+ * It is always one of the values, so that a duration in a report is one that was measured.
+ */
+export const quantile = (values: readonly number[], share: number): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(share * values.length)] ?? 0;
