@@ -116,3 +116,7 @@ export const nodesFailingEveryChat = memoizePerObject((view: RunView): ReadonlyS
 export const brokenNodes = memoizePerObject(
   (view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...nodesFailingEveryChat(view)]),
 );
+
+/** True if the node passed the test that opens new connections to it. */
+export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
+  cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));

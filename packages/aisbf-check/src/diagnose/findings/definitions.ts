@@ -23,6 +23,7 @@ export * from './network.js';
 export * from './node/availability.js';
 export * from './node/configuration.js';
 export * from './node/errors.js';
+export * from './node/hangs.js';
 export * from './node/processes.js';
 export * from './provider/failures.js';
 export * from './provider/limits.js';

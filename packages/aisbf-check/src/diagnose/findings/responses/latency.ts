@@ -7,15 +7,12 @@ import {
   failedWith,
   failsWith,
   hasDataField,
-  isChat,
   isOfCheck,
-  isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import {
   countText,
   distinctValues,
-  factIf,
   factIfDefined,
   highestWithUnit,
   joinDistinct,
@@ -23,26 +20,19 @@ import {
   nodeNames,
 } from '../../describe/fact-text.js';
 import { singleIdentityFact } from '../../describe/identity-text.js';
-import { isBalancerReadsCase, isDirect, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBalancerReadsCase, isDirect, isThroughBalancer, providerOf } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { isSlowOrTimedOut } from '../../facts/look-ups.js';
-import { areOnEveryWorkingNode, areSpecificToNode, passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
-import { hasOneNode, isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
-import { timedOut } from '../../facts/node-states.js';
+import { areOnEveryWorkingNode, areSpecificToNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
+import { hasOneNode, isOnBrokenNode } from '../../facts/node-of-case.js';
+import { acceptsConnections, timedOut } from '../../facts/node-states.js';
 import { failsRegardlessOfRequest } from '../../facts/partial-failures.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
-import {
-  affectedBalancerChats,
-  affectedBalancerReads,
-  affectedCacheReads,
-  blockedCases,
-  casesServedByNodes,
-  streamsHiddenByDelay,
-} from '../effects.js';
+import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, streamsHiddenByDelay } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';
 
-// Defines the findings for nodes and balancers that respond slowly or hang.
+// Defines the findings for nodes and balancers that respond slowly.
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
 // `dataNumber`, `dataFlag`, `dataString` and `joinDistinct` read a named field from the data of a test result. `testCase.cell` says what was tested.
@@ -56,10 +46,6 @@ const SLOW_NODE_CAUSES: Wording['likely'] = [
 ];
 
 const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
-
-/** True if the node passed the test that opens new connections to it. */
-const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
-  cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));
 
 /** Returns the test cases that fail or have no result only because a node is slow. */
 function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
@@ -84,8 +70,6 @@ function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
     ...(isSlowOnLongResponses ? casesOfCheck(view, 'request-size').filter(isBlockedByOtherFailure) : []),
   ];
 }
-
-const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => isOfCheck(testCase, 'node-models'));
 
 export const balancerSlow = {
   id: 'balancer-slow',
@@ -288,64 +272,6 @@ export const requestsDelayed = {
         explains: streamsHiddenByDelay,
         suspects: ({ failures }) => [balancerSuspect, nodeSuspect(joinDistinct(failures, 'servedNode') ?? '')],
       },
-    },
-  },
-} as const satisfies FindingDefinition;
-
-export const nodeRequestsHang = {
-  id: 'node-requests-hang',
-  title: '{suspect}: chats and listings of models hang',
-  likely: [
-    { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
-    {
-      cause: '{suspect} cannot reach any provider: DNS, outbound proxy, firewall',
-      check: "a request from its machine to a provider's endpoint hangs",
-    },
-  ],
-  severity: 'error',
-  layer: 'node',
-  symptom: 'every-other-request-fails',
-  fix: 'infrastructure',
-  firstCheck:
-    "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
-  outranks: ['node-drops-connections'],
-  detect: {
-    component: 'node',
-    where: (testCase, view) => timedOut(testCase) && !hasOneNode(view),
-    when({ view, failures, cases }) {
-      if (!acceptsConnections(cases)) return false;
-      const chatsThatPassElsewhere = failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase));
-      const hasOnlyTimeouts = cases.filter(failsWith('no-answer')).every(timedOut);
-      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
-      return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
-    },
-    explains: (match) => [
-      ...blockedCases(match),
-      ...affectedBalancerChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
-      ...affectedBalancerReads(match),
-      ...affectedCacheReads(match),
-    ],
-    facts({ view, failures, cases }) {
-      const chats = failures.filter(isChat);
-      const userLookups = userTokenProbes(view, cases);
-      return [
-        factIfDefined`it accepted ${countText(chats, 'chat')} over ${joinDistinct(chats, providerOf)} and responded to none; every new connection was accepted`,
-        factIf(listingsHang(failures), 'its listings of models hang as well'),
-        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'it looks users up, so the database is not the cause'),
-      ];
-    },
-  },
-  variants: {
-    'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang over every provider' },
-    stopped: {
-      when: ({ view, failures }) =>
-        failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
-        failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
-      facts: ({ failures }) => [
-        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
-      ],
-      title: '{suspect} stopped responding during the run',
-      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -1,0 +1,71 @@
+import { failedWith, failsWith, isChat, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { countText, factIf, factIfDefined, joinDistinct } from '../../describe/fact-text.js';
+import { providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
+import { hasOneNode, nodePatternOf } from '../../facts/node-of-case.js';
+import { acceptsConnections, timedOut } from '../../facts/node-states.js';
+import type { FindingDefinition } from '../definition.js';
+import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, blockedCases } from '../effects.js';
+
+// Defines the finding for a node that accepts connections, but whose requests time out. `FindingDefinition` documents the keys.
+
+const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => isOfCheck(testCase, 'node-models'));
+
+export const nodeRequestsHang = {
+  id: 'node-requests-hang',
+  title: '{suspect}: chats and listings of models hang',
+  likely: [
+    { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
+    {
+      cause: '{suspect} cannot reach any provider: DNS, outbound proxy, firewall',
+      check: "a request from its machine to a provider's endpoint hangs",
+    },
+  ],
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
+  outranks: ['node-drops-connections'],
+  detect: {
+    component: 'node',
+    where: (testCase, view) => timedOut(testCase) && !hasOneNode(view),
+    when({ view, failures, cases }) {
+      if (!acceptsConnections(cases)) return false;
+      const chatsThatPassElsewhere = failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase));
+      const hasOnlyTimeouts = cases.filter(failsWith('no-answer')).every(timedOut);
+      const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
+      return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
+    },
+    explains: (match) => [
+      ...blockedCases(match),
+      ...affectedBalancerChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
+      ...affectedBalancerReads(match),
+      ...affectedCacheReads(match),
+    ],
+    facts({ view, failures, cases }) {
+      const chats = failures.filter(isChat);
+      const userLookups = userTokenProbes(view, cases);
+      return [
+        factIfDefined`it accepted ${countText(chats, 'chat')} over ${joinDistinct(chats, providerOf)} and responded to none; every new connection was accepted`,
+        factIf(listingsHang(failures), 'its listings of models hang as well'),
+        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'it looks users up, so the database is not the cause'),
+      ];
+    },
+  },
+  variants: {
+    'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang over every provider' },
+    stopped: {
+      when: ({ view, failures }) =>
+        failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
+        failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
+      facts: ({ failures }) => [
+        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
+      ],
+      title: '{suspect} stopped responding during the run',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
+    },
+  },
+} as const satisfies FindingDefinition;
