@@ -34,7 +34,7 @@ export interface Topic {
   /** The id is stored in histories and JSON reports. */
   readonly id: string;
   read(view: RunView): readonly Sighting[];
-  /** It is called only if the values differ. It returns an empty list if the difference does not count as a change. */
+  /** Describes how 2 unequal values differ. Returns an empty list if the difference does not count as a change. */
   compare(was: Values, now: Values, name: string): readonly Difference[];
 }
 

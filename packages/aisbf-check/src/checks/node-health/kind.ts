@@ -1,7 +1,7 @@
 import type { PatternName } from '../../model/pattern-name.js';
 import type { DeliveryKind } from '../scenarios/delivery.js';
 
-/** What determines which requests to a node fail. */
+/** A failure pattern names the property that decides which requests to a node fail. */
 export type FailurePattern =
   /* Time: the node goes down and comes back. */
   | 'outages'

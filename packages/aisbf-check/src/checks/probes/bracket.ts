@@ -5,7 +5,7 @@ import { bracketKey } from '../../model/series-key.js';
 /** Describes a bracket: one probe that reads MySQL or Redis before and after some HTTP requests, to observe their side effect. */
 export interface BracketOptions {
   readonly title: string;
-  /** What the probe does to the cluster (read, spend tokens, write), which decides the permission that it needs. */
+  /** The effect (read, spend tokens or write) decides which permission the probe needs. */
   readonly effect: Effect;
   /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;

@@ -4,7 +4,7 @@ import { convergenceKey } from '../../model/series-key.js';
 
 export interface ConvergenceOptions {
   readonly title: string;
-  /** What the probe does to the cluster (read, spend tokens, write), which decides the permission that it needs. */
+  /** The effect (read, spend tokens or write) decides which permission the probe needs. */
   readonly effect: Effect;
   /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;

@@ -12,7 +12,7 @@ import type { Chat } from './identity-chat.js';
  * Returns the chat request on which a route's result is based: `original`, or a repetition of it.
  *
  * The runner extends the time-out of a chat that may be queued behind another chat on its node. So a chat can succeed although it took longer
- * than the user's time-out, and the other chat may be to blame. Such a chat is sent again while nothing else runs on the node.
+ * than the user's time-out, and the other chat may be the cause. Such a chat is sent again while nothing else runs on the node.
  */
 export function* chatWithinTimeout(ctx: CheckContext, route: Route, chat: Chat, original: HttpRequest): Judging<HttpRequest> {
   if (!hasChosenTimeout(ctx.cluster.limits, route) || original.chat === undefined) return original;

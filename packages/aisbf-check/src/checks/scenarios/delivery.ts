@@ -91,7 +91,7 @@ function* send(request: HttpRequest): Judging<Exchange> {
 
 const isReadable = ({ http }: Exchange): boolean => http !== undefined && (http.truncated || responseView(http).json !== undefined);
 
-/** Returns a failure if every attempt is unreadable while its control is readable, and the nodes behind a balancer are not to blame. */
+/** Returns a failure if every attempt is unreadable while its control is readable, and the nodes behind a balancer are ruled out. */
 function* judgeVariant(
   { code, request, control }: Variant,
   to: Destination,

@@ -21,7 +21,7 @@ const toLogin = (address: number, query = ''): Outcome =>
 const REFUSED = '?error=Invalid%20username%20or%20password';
 const LOCKED = '?error=Too+many+failed+attempts.+Please+wait+and+try+again.';
 
-/** What aisbf-1, -2 and -3 show, in that order. Equal numbers mean equal values. */
+/** Lists the values that aisbf-1, -2 and -3 return, in that order. Equal numbers mean equal values. */
 interface Marks {
   /** The order of HTTP methods, or `hidden` if the node shows none. */
   readonly orders?: readonly (number | 'hidden')[];

@@ -16,7 +16,7 @@ export interface SeparateProcessesKind {
   };
 }
 
-/** What is known about the process behind a node's address. Its "mark" is the random order in which it lists HTTP methods. */
+/** Says whether a node is a separate process. A process's "mark" is the random order in which it lists HTTP methods. */
 export type Separation =
   /** The node did not respond as AISBF does, so nothing is known. */
   | { readonly kind: 'unseen' }

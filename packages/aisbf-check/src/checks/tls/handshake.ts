@@ -5,7 +5,7 @@ import { unknown } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
 
 export interface Handshake {
-  /** What the server presented: its certificates and the TLS version. */
+  /** The server presented these certificates and this TLS version. */
   readonly answer: TlsResponse;
   /** The recorded probe, which includes the time of the handshake. */
   readonly observation: Observation;

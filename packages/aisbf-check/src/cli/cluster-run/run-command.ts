@@ -31,7 +31,7 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
-/** What a run tests: a cluster and its checks (the `Subject`), and possibly a second cluster to compare it with. */
+/** A run tests a cluster with its checks (the `Subject`), and may compare it with a second cluster. */
 interface GatedSubject extends Subject {
   /** The two clusters of `--against`. */
   readonly against?: SeparateClusters;

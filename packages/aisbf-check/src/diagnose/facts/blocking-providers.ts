@@ -91,7 +91,7 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
     return calls.some((call) => !callsOfOtherCandidates.some((other) => mayOverlapOnNode(call, other)));
   });
   if (providers.length === 1 || slow.length < providers.length) return blockers;
-  // All of several providers are slow, so they may wait for something that they share. The blockers are to blame only if every other call
+  // All of several providers are slow, so they may wait for something that they share. The blockers are the cause only if every other call
   // merely queued behind one of them.
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
   const nonBlockingCalls = firstChats.filter((call) => !blockingCalls.includes(call));

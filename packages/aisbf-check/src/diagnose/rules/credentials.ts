@@ -152,7 +152,7 @@ function claimsForIdentity(view: RunView, known: AuthFacts, id: string, mistake:
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
   const isPeerAccepted = peers.some((other) => known.accepted.has(other.id));
-  // If all of several users are rejected, no single token is to blame.
+  // If all of several users are rejected, no single token is the cause.
   if (isUser(view, id) && peers.length > 0 && !isPeerAccepted) return [];
   return [claimFor(view, known, id, mistake, relevantRefusals, { mayBeClusterWide: !isPeerAccepted })];
 }

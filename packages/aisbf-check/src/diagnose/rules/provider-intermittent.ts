@@ -123,7 +123,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
 
 /**
  * Proposes a finding for a provider that fails some calls. After one failure, the run stops calling the provider through that node.
- * So a node without later completions is not to blame for that reason alone.
+ * So a node without later completions is not a suspect for that reason alone.
  */
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',

@@ -4,7 +4,7 @@ import type { Suspect } from '../../../model/finding.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
 import type { ComparedFactor } from './observations.js';
 
-// Decides which components of the cluster to blame for a statistically located cause. Causes and suspects both consist of a kind (`factor`,
+// Decides which components of the cluster are the suspects for a statistically located cause. Causes and suspects both consist of a kind (`factor`,
 // such as node) and a name (`level`, such as aisbf-2). The factor `entry` is how a request entered the cluster: `direct` or `balancer`.
 
 /** The suspect that stands for the whole cluster. */
@@ -42,7 +42,7 @@ function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | u
 }
 
 /**
- * Translates a cause from the statistical engine into the components to blame. For a node paired with a store it blames the node, because
+ * Translates a cause from the statistical engine into suspects. For a node paired with a store it names the node, because
  * the store serves the other nodes. For a whole check it blames what all test cases of that check depend on.
  */
 export function componentsOf(cause: Levels, cases: readonly JudgedCase[], storesOf: StoresOf): readonly Suspect[] {
