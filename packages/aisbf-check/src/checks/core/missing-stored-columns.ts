@@ -1,8 +1,13 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** Splits a SQL list at its commas, except for those inside parentheses and string literals. */
-const splitSqlList = (list: string): readonly string[] => list.match(/(?:\((?:[^()]|\([^()]*\))*\)|'[^']*'|[^,])+/g) ?? [];
+/** Matches text in parentheses, with up to 1 nested pair, such as `(MAX(a), b)`. */
+const PARENTHESIZED = /\((?:[^()]|\([^()]*\))*\)/;
+const STRING_LITERAL = /'[^']*'/;
+const LIST_ITEM = new RegExp(`(?:${PARENTHESIZED.source}|${STRING_LITERAL.source}|[^,])+`, 'g');
+
+/** Splits a SQL list at its commas, except for commas inside parentheses and string literals. */
+const splitSqlList = (list: string): readonly string[] => list.match(LIST_ITEM) ?? [];
 
 /** Returns the column names of one of this tool's SELECT statements, or an empty list if the SQL does not name them. */
 export function selectedColumnsOf(sql: string): readonly string[] {
@@ -12,8 +17,8 @@ export function selectedColumnsOf(sql: string): readonly string[] {
 }
 
 /**
- * Guards against run records of older versions, whose SQL for the same request may have selected fewer columns. If the stored rows lack a
- * column that the current request needs, the outcome becomes `withheld` (not sent). Any other observation is returned unchanged.
+ * Compares a stored response with the current SQL request. An older version of this tool may have selected fewer columns.
+ * If the stored rows lack a required column, the outcome becomes `withheld` (not sent). Any other observation is returned unchanged.
  */
 export function withheldIfColumnsMissing(request: ProbeRequest, observation: Observation): Observation {
   const { question: storedRequest, outcome } = observation;

@@ -6,7 +6,7 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 
-/** Returns the nodes that get test cases: all that are not declared as drained. */
+/** Returns the nodes to test. Drained nodes (taken out of service) are left out. */
 export const probedNodes = memoizePerObject((cluster: Cluster): readonly ClusterNode[] =>
   cluster.nodes.filter((node) => node.drain === undefined),
 );
@@ -32,7 +32,10 @@ export const routesExpectedToSucceed = ({ routes }: Cluster): readonly Route[] =
 /** The dedicated test user, if the cluster file declares one. */
 export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
 
-/** Returns the users whose rows a check may write: only the dedicated test user, except when an old record is re-evaluated. */
+/**
+ * Returns the users whose database rows a check may write. Normally that is only the dedicated test user.
+ * `legacyWrites` is set when an old run record is re-evaluated, and permits every user.
+ */
 export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly Identity[] =>
   userIdentities(cluster).filter(({ harness }) => harness === true || legacyWrites === true);
 

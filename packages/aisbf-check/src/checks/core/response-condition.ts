@@ -12,6 +12,7 @@ const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
   return Array.isArray(list) ? list : undefined;
 };
 
+/** True if the response has the JSON list `condition.list`, and the item is present in it or absent from it, as the condition demands. */
 function matchesListing(view: ResponseView, condition: ResponseCondition): boolean {
   if (condition.kind !== 'item' || view.status !== 200) return false;
   const list = listIn(view.json, condition.list);

@@ -1,5 +1,5 @@
 /**
- * Helpers for checks that need an HTTP response. A check is a generator (`Judging`) that yields probes (requests) for the runner to send.
+ * Helpers for checks that need an HTTP response. A check is a generator (`Judging`) that yields requests for the runner to send.
  * `end` stops the current test case with the given result.
  */
 
@@ -30,18 +30,19 @@ export function responseOf(request: ProbeRequest, observation: Observation): Ans
   if (result !== undefined) end(result);
   const exchange = exchangeOf(request, observation);
   if (hasResponse(exchange)) return Object.assign(exchange, { view: responseView(exchange.http), observation });
+  // `foreign-answer` means that the response is of another kind, such as SQL rows.
   return end(unknown('inconclusive', `${request.key} did not get an HTTP response`, [request.key], { because: 'foreign-answer' }));
 }
 
-/** Sends a probe and returns its HTTP response. If none arrives, ends the test case with a result that says why. */
+/** Sends a request and returns its HTTP response. If none arrives, ends the test case with a result that says why. */
 export function* answered(request: HttpRequest): Judging<Answered> {
   return responseOf(request, yield* observe(request));
 }
 
 /** Sends a GET and returns the JSON body. Ends the test case unless the status is 200 and the body matches the optional schema. */
 export function* jsonOf(_ctx: CheckContext, request: HttpRequest, schema?: Endpoint['schema']): Judging<unknown> {
-  const read = judgeJson(request, yield* answered(request), schema);
-  if (read.kind === 'json') return read.json;
-  const { verdict: failure } = read;
+  const parsed = judgeJson(request, yield* answered(request), schema);
+  if (parsed.kind === 'json') return parsed.json;
+  const { verdict: failure } = parsed;
   return end(failure);
 }

@@ -1,13 +1,13 @@
-/** Builds the results of test cases. The verdict is the overall outcome of a run, which follows from these results. */
+/** Builds the results of test cases. Together, these results decide the verdict of a run. */
 
 import type { ResultData, ResultKind, ResultStatus, TestResult } from '../../model/test-result.js';
 import { DECLARATIONS, type DeclarationName, declarationHint } from './declare.js';
 
-/** The keys of the probes (requests) that a result is based on. */
+/** The keys of the requests that a result is based on. */
 type Evidence = readonly string[];
 type NoData = Readonly<Record<never, never>>;
 
-/** A result typed with exactly this code and data, so that it is assignable to every check that declares them. */
+/** A result whose type keeps the literal code and data. The compiler can then verify that the check declares them. */
 type ExactResult<C extends string, D extends ResultData> = Omit<TestResult, 'code' | 'data'> & { readonly code: C; readonly data: D };
 
 interface ResultBuilder {
@@ -22,7 +22,7 @@ const builderFor = (status: ResultStatus): ResultBuilder =>
 
 /** Builds the result of a test case that failed. */
 export const fail = builderFor('fail');
-/** Builds an inconclusive result: probes were sent, but they do not decide the test case. */
+/** Builds an inconclusive result: requests were sent, but the responses do not decide the test case. */
 export const unknown = builderFor('unknown');
 /** Builds the result of a test case that was skipped for a missing prerequisite, the budget or a safety rule. It never counts as a pass. */
 export const notEvaluated = builderFor('not-evaluated');
@@ -50,8 +50,8 @@ export const needMissing: SkippedResultBuilder<string> = (need: string, reason: 
   notEvaluated('need-missing', reason, evidence, { ...data, need });
 
 /**
- * Builds the result of a test case that was skipped because the cluster file lacks a setting. The reason says what to add. It does not
- * affect the verdict unless the cluster file requires the check.
+ * Builds the result of a test case that was skipped because the cluster file lacks a setting. `name` selects the setting in `DECLARATIONS`.
+ * The reason says what to add. The skip does not affect the verdict unless the cluster file requires the check.
  */
 export const skippedForMissingSetting: SkippedResultBuilder<DeclarationName> = (
   name: DeclarationName,
@@ -60,7 +60,7 @@ export const skippedForMissingSetting: SkippedResultBuilder<DeclarationName> = (
   data: ResultData = {},
 ) => needMissing(DECLARATIONS[name].key, `${reason}; ${declarationHint(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
 
-/** Returns a builder for the result of a test case that was skipped (`withheld`) without the permission to spend tokens or to change data. */
+/** Returns a builder for the result of a test case that lacks the permission to spend tokens (`spends`) or to change data (`mutates`). */
 const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>
   notEvaluated('withheld', `${reason}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });
 
@@ -79,12 +79,12 @@ const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated'
 export const isSkippedForMissingSetting = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 
 /**
- * Returns the worst result, in the order of `WORST_FIRST`. Among equal statuses, a skip for a missing setting ranks last. Such a skip does
- * not affect the verdict, so it must not hide one that does, such as a skip for an exhausted budget.
+ * Returns the worst result, in the order of `WORST_FIRST`. Among skipped results, a skip for a missing setting ranks last, because it does
+ * not affect the verdict. It must not hide a skip for an exhausted budget, for example, which does affect the verdict.
  */
 export function worst<K extends ResultKind>(results: readonly TestResult<K>[]): TestResult<K> | undefined {
   const byStatus = (a: TestResult, b: TestResult): number => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status);
-  const undeclaredLast = (a: TestResult, b: TestResult): number =>
+  const missingSettingLast = (a: TestResult, b: TestResult): number =>
     Number(isSkippedForMissingSetting(a)) - Number(isSkippedForMissingSetting(b));
-  return results.toSorted((a, b) => byStatus(a, b) || undeclaredLast(a, b))[0];
+  return results.toSorted((a, b) => byStatus(a, b) || missingSettingLast(a, b))[0];
 }

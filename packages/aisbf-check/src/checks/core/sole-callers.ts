@@ -1,8 +1,8 @@
 import type { TestCase } from '../../model/test-case.js';
 
 /**
- * Normally every identity calls each of its routes on each node. If the budget is too small for that, only one identity does: the sole caller.
- * This map holds its id for each node and route ({@link soleCallerKey}).
+ * Normally every identity calls each of its routes on each node. If the budget is too small for that, only one identity calls a route on
+ * a node: the sole caller. This map leads from a node and route ({@link soleCallerKey}) to the id of that identity.
  */
 export type SoleCallers = ReadonlyMap<string, string>;
 
@@ -19,7 +19,8 @@ interface PlannedCases {
 export function soleCallersIn({ cells: testCases, completionsForAll }: PlannedCases): SoleCallers | undefined {
   if (completionsForAll === undefined) return undefined;
   const callers = new Map<string, string>();
-  // The list is reversed so that the first test case for a key wins. That is the one of the `route-matrix` check; later checks may use other identities.
+  // The list is reversed so that the first test case for a node and route wins.
+  // That test case belongs to the `route-matrix` check. Later checks may use other identities.
   for (const { node, identity, route, entry } of testCases.toReversed()) {
     const bypassesBalancer = entry === 'direct';
     if (!bypassesBalancer || node === undefined || identity === undefined || route === undefined) continue;

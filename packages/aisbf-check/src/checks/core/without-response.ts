@@ -1,6 +1,6 @@
 /**
- * Turns a probe (a request of a check) without a usable response into a test result. The outcome of a probe is `answered`, `unanswered`
- * (it was sent and failed) or `withheld` (it was never sent).
+ * Turns a request without a usable response into a test result. The outcome of a request is `answered`, `unanswered` (it was sent and
+ * failed) or `withheld` (it was never sent). A store is MySQL or Redis.
  */
 
 import type { ResponseView } from '../../contracts/contract.js';
@@ -20,7 +20,7 @@ const targetName = (request: ProbeRequest): string => {
   return request.kind === 'redis' ? 'Redis' : 'a store';
 };
 
-/** These errors are caused by the connection settings in the cluster file, not by the store (MySQL or Redis). */
+/** These errors are caused by the connection settings in the cluster file, not by the store. */
 const ACCESS_PROBLEMS: Partial<Record<ErrorClass, string>> = {
   'store-rejected': 'rejects the credentials',
   'store-denied': 'denies permission to the account',
@@ -47,9 +47,9 @@ function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultN
   const { class: errorClass, message, setting } = outcome;
   const store = storeOfSetting(setting) ?? defaultName;
   const data = { class: errorClass, message, ...omitUndefined({ setting }) };
-  const access = ACCESS_PROBLEMS[errorClass];
-  if (access !== undefined)
-    return unknown('store-access', `${store} ${access}${setting === undefined ? '' : ` in ${setting}`}: ${message}`, evidence, data);
+  const accessProblem = ACCESS_PROBLEMS[errorClass];
+  if (accessProblem !== undefined)
+    return unknown('store-access', `${store} ${accessProblem}${setting === undefined ? '' : ` in ${setting}`}: ${message}`, evidence, data);
   if (QUERY_FAILED.has(errorClass)) return unknown('query-failed', `${store} failed the query: ${message}`, evidence, data);
   return unknown(
     'store-unreachable',
@@ -59,12 +59,13 @@ function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultN
   );
 }
 
-/** Returns the test result for a probe that was skipped or got no response, or undefined if it got a response. */
+/** Returns the test result for a request that was skipped or got no response, or undefined if it got a response. */
 export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefined): ProbeResult | undefined {
   const evidence = [request.key];
   if (outcome === undefined || (outcome.kind === 'withheld' && outcome.because === 'not-asked'))
     return notEvaluated('withheld', outcome?.detail ?? `${request.key} was not sent`, evidence, { because: 'not-asked' });
   if (outcome.kind === 'withheld') {
+    // `need-missing` means that a prerequisite is missing. `detail` names the prerequisite.
     if (outcome.because === 'need-missing') return needMissing(outcome.detail, `skipped: ${outcome.detail}`, evidence);
     return notEvaluated('withheld', `skipped (${outcome.because}): ${outcome.detail}`, evidence, { because: outcome.because });
   }

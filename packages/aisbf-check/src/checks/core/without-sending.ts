@@ -4,9 +4,10 @@ import { afterAll, type Judging, type Responses } from './judging.js';
 import { notSentPlaceholder } from './not-sent.js';
 import { sharedAcrossCases } from './shared.js';
 
-/** The responses of all checks so far. The context is a copy: work is cached per context object, and must not mix with that of the live run. */
 interface Snapshot {
+  /** The responses that all checks have received so far. */
   readonly responses: Responses;
+  /** A copy of the run's context. Results are cached for each context object, so the copy keeps them out of the caches of the live run. */
   readonly ctx: CheckContext;
 }
 
@@ -22,10 +23,10 @@ const sharedSnapshot = sharedAcrossCases(
 );
 
 /**
- * Evaluates `work` with only the responses that other checks have already received. `work` is a generator that yields requests; a request
- * that no check has sent counts as skipped. Use this for information that helps but is not worth an extra request.
+ * Runs a generator without sending the requests that it yields. The generator gets the responses that other checks have already received.
+ * Any other request counts as skipped. Use this for information that helps but is not worth an extra request.
  */
-export function* fromExistingResponses<T>(ctx: CheckContext, work: (ctx: CheckContext) => Judging<T>): Judging<T> {
+export function* fromExistingResponses<T>(ctx: CheckContext, createGenerator: (ctx: CheckContext) => Judging<T>): Judging<T> {
   const snapshot = yield* sharedSnapshot(ctx, undefined);
-  return replay(work(snapshot.ctx), snapshot.responses, notSentPlaceholder).value;
+  return replay(createGenerator(snapshot.ctx), snapshot.responses, notSentPlaceholder).value;
 }

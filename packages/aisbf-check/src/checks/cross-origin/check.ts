@@ -27,9 +27,9 @@ type Result = TestResult<CrossOriginKind>;
 
 /** Returns a `GET /` as a browser sends it for a script of another site. */
 function crossOriginRequest({ contract }: CheckContext, to: Destination): HttpRequest {
-  const parts = { to, bearer: asNobody, method: 'GET', path: contract.endpoints.root.path, headers: { origin: ORIGIN } } as const;
+  const requestFields = { to, bearer: asNobody, method: 'GET', path: contract.endpoints.root.path, headers: { origin: ORIGIN } } as const;
   // `factors` labels the request with its target and caller, for the diagnosis.
-  return { kind: 'http', key: requestKey(parts), effect: 'read', factors: factorsOf(to, asNobody), ...parts };
+  return { kind: 'http', key: requestKey(requestFields), effect: 'read', factors: factorsOf(to, asNobody), ...requestFields };
 }
 
 function* judgeTarget(ctx: CheckContext, to: Destination): Judging<Result> {
@@ -46,16 +46,16 @@ function* judgeTarget(ctx: CheckContext, to: Destination): Judging<Result> {
   return pass(`Access-Control-Allow-Origin is ${allowedOrigins ?? 'not sent'}`, evidence);
 }
 
-/** Returns the `GET /` requests that `balancer-parity` sends one after the other. This check waits for them, so that it does not disturb their order. */
+/** `balancer-parity` sends these `GET /` requests one after the other. This check waits for them, so that it does not disturb their order. */
 const sequentialBalancerRequests = (ctx: CheckContext): readonly HttpRequest[] => balancerRootRequests(ctx).filter(({ inTurn }) => inTurn);
 
-/** The balancer fails only if it adds a value itself, which means that no node sends several values. */
+/** Tests the balancer. If a node already sends several values, the balancer only passes them on and does not fail. */
 function* judgeBalancer(ctx: CheckContext): Judging<Result> {
   yield* observeAll(sequentialBalancerRequests(ctx));
   const result = yield* judgeTarget(ctx, { kind: 'balancer' });
   if (result.status !== 'fail') return result;
-  const nodes = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeTarget(ctx, toNode(id))));
-  if (nodes.every(({ status }) => status !== 'fail')) return result;
+  const nodeResults = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeTarget(ctx, toNode(id))));
+  if (nodeResults.every(({ status }) => status !== 'fail')) return result;
   return notApplicable('inconclusive', 'a node sends several values itself', result.evidence, { because: 'nodes-fail-too' });
 }
 

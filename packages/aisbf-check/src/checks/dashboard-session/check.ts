@@ -42,7 +42,8 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   },
   // The test cases of one account share their logins and session requests.
   sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
-  // Each target gets 1 login, followed by requests with a session. A node is shown the sessions of up to `MAX_ANCHORS` nodes.
+  // The sticky test sends 1 login, and then 1 request on each new connection.
+  // The other tests send each node 1 login, and then the sessions of up to `MAX_ANCHORS` nodes.
   worstCase: ({ part }, ctx) => ({
     requests: part === STICKY ? 1 + SESSION_CONNECTIONS : probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS),
     completions: 0,

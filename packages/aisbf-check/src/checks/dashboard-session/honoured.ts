@@ -15,33 +15,34 @@ function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
 }
 
 /**
- * Tests whether a node accepts (honours) the dashboard sessions that a few nodes (the anchors) issued. Nodes that accept the same sessions
- * form a group, and those outside the majority group fail. The generator yields requests for the runner to send.
+ * Tests whether a node accepts the dashboard sessions that a few nodes (the issuers) created. Nodes that accept the same sessions form a
+ * group. A node outside the majority group fails. The generator yields requests for the runner to send.
  */
 export function* judgeSessionAccepted(
   ctx: CheckContext,
   node: string,
   account: DashboardAccount,
 ): Judging<TestResult<DashboardSessionKind>> {
-  const { anchors, accepted, groups } = yield* logInAndTrySessions(ctx, account);
-  const outcome = accepted.get(node);
+  const { anchors: issuers, accepted: outcomeByNode, groups } = yield* logInAndTrySessions(ctx, account);
+  const outcome = outcomeByNode.get(node);
   // The node's sessions could not be tested. `verdict` is the test result that says why.
   if (outcome?.kind === 'ended') return outcome.verdict;
   const acceptedIssuers = outcome?.value ?? [];
-  const evidence = anchors.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
-  const otherIssuers = anchors.filter((issuer) => issuer !== node).join(', ');
-  const refusedIssuers = anchors.filter((issuer) => !acceptedIssuers.includes(issuer));
+  const evidence = issuers.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
+  const otherIssuers = issuers.filter((issuer) => issuer !== node).join(', ');
+  const refusedIssuers = issuers.filter((issuer) => !acceptedIssuers.includes(issuer));
+  const issuerData = { honours: acceptedIssuers, anchors: issuers };
   if (refusedIssuers.length === 0)
     return otherIssuers === ''
       ? unknown('inconclusive', `no node other than ${node} issued a session`, evidence, { because: 'nobody-to-compare-with' })
-      : pass(`${node} accepts sessions of ${otherIssuers}`, evidence, { honours: acceptedIssuers, anchors });
+      : pass(`${node} accepts sessions of ${otherIssuers}`, evidence, issuerData);
   // With sticky sessions a client stays on one node, so a node needs to accept only its own sessions.
   if (hasStickySessions(ctx.cluster) && !refusedIssuers.includes(node))
     return notApplicable('inconclusive', `${node} accepts no session of ${refusedIssuers.join(', ')}, and sessions are sticky`, evidence, {
       because: 'sticky-sessions',
     });
 
-  const data = { honours: acceptedIssuers, anchors, groups: groups.map(({ nodes }) => nodes) };
+  const data = { ...issuerData, groups: groups.map(({ nodes }) => nodes) };
   const majority = majorityOf(groups);
   if (majority === undefined)
     return fail('differs-no-majority', `${node} accepts no session of ${otherIssuers}, and the nodes have no majority`, evidence, data);

@@ -2,9 +2,9 @@
 export interface DashboardSessionKind {
   readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'differs-no-majority';
   readonly data: {
-    /** The nodes on which the check logged in. It presented their session cookies to every node. */
+    /** The nodes on which the check logged in. The check presented their session cookies to every node. */
     readonly anchors: readonly string[];
-    /** Those of the `anchors` whose sessions the tested node accepts. */
+    /** The nodes whose sessions the tested node accepts. This is a subset of `anchors`. */
     readonly honours: readonly string[];
     /** The nodes, grouped by the sessions that they accept. */
     readonly groups: readonly (readonly string[])[];

@@ -22,7 +22,7 @@ export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardA
   const blockedResult = yield* skipIfDashboardsBlocked(ctx, account);
   if (blockedResult !== undefined) return blockedResult;
   const summary = `${node} returns ${status} to the login of ${account.id}`;
-  // A node responds to a login with a page (200) or a redirect (303). With these statuses, only the content can be wrong.
+  // A node responds to a login with a page (200) or a redirect (303). With these statuses, only the body can be wrong (`garbage`).
   return status === 200 || status === 303
     ? fail('garbage', `${summary}, with an unexpected body`, evidence, { status })
     : fail('unexpected-status', summary, evidence, { status, expected: 303 });

@@ -14,7 +14,7 @@ import { sessionRequest } from '../probes/dashboard.js';
 import { logInToDashboards } from '../scenarios/open-dashboards.js';
 import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js';
 
-/** An anchor is a node whose session is presented to all nodes. 3 anchors are enough to find a majority, at 3 requests for each node. */
+/** An anchor is a node that issues a session. That session is presented to all nodes. 3 anchors are enough to find a majority. */
 export const MAX_ANCHORS = 3;
 
 /** Returns whether `node` accepts the session that `issuer` created. Ends the test case if the response shows neither. */
@@ -25,6 +25,7 @@ function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, is
   const sessionState = classifySessionResponse(view, headers['location']);
   if (sessionState !== 'unknown') return sessionState === 'honoured';
   const summary = `${request.path} returned ${status} to a session`;
+  // A node responds with a page (200) or a redirect (303). With these statuses, only the body can be wrong (`garbage`).
   return end(
     status === 200 || status === 303
       ? fail('garbage', `${summary} with an unexpected body`, [request.key], { status })
@@ -60,10 +61,10 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
   const groups = new Map<string, { readonly accepted: readonly string[]; readonly nodes: string[] }>();
   for (const [node, outcome] of accepted) {
     if (outcome.kind === 'ended') continue;
-    const name = JSON.stringify(outcome.value);
-    const group = groups.get(name) ?? { accepted: outcome.value, nodes: [] };
+    const groupKey = JSON.stringify(outcome.value);
+    const group = groups.get(groupKey) ?? { accepted: outcome.value, nodes: [] };
     group.nodes.push(node);
-    groups.set(name, group);
+    groups.set(groupKey, group);
   }
   return [...groups.values()];
 }

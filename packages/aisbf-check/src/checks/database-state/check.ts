@@ -39,7 +39,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   worstCase({ part }, ctx) {
     if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
     const completions = maxUsageChats(ctx);
-    // Each chat comes with a count of the usage rows before and after it. If there are chats, one final count may follow.
+    // Each chat takes 3 requests: a count of the usage rows, the chat, and another count. One final count may follow the last chat.
     const usageRequests = 3 * completions + Math.min(1, completions);
     return { requests: MAX_REQUESTS_BY_PART[part] + maxTableRequests(ctx) + usageRequests, completions };
   },

@@ -11,14 +11,15 @@ import { connectionsRequest, settingsRequest } from './requests.js';
 import { numericMysqlVariable } from './variables.js';
 
 /**
- * Tests whether MySQL hit its connection limit during the run: it refused one of this tool's accounts, or its own counter of refusals rose.
- * Nodes open connections all the time, so the limit makes their requests fail intermittently. The generator yields queries for the runner to send.
+ * Tests whether MySQL hit its connection limit during the run. Either MySQL refused a connection of this tool, or its counter of refused
+ * connections rose. Nodes open connections all the time, so the limit makes their requests fail intermittently.
+ * The generator yields queries for the runner to send.
  */
 export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   const [firstStatus, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
   // Waits until the other checks are done, so that the 2 status queries enclose the run.
   const responses = yield* afterAll();
-  const [refusal] = mysqlRequestsFailedWith(responses, 'store-connection-limit');
+  const [refusedRequest] = mysqlRequestsFailedWith(responses, 'store-connection-limit');
   const lastStatus = yield* observe(connectionsRequest('last'));
   const refusalCount = (status: Observation | undefined): number | undefined =>
     status && numericMysqlVariable(status, 'connection_errors_max_connections');
@@ -31,10 +32,10 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
     refused,
     ...omitUndefined({ maxConnections, openConnections }),
   };
-  if (refusal !== undefined) {
+  if (refusedRequest !== undefined) {
     // `setting` is the key in the cluster file whose account was refused, such as `mysql.url`.
-    const { message, setting = '' } = refusal.outcome;
-    return fail('connection-limit', `MySQL accepts no more connections by ${setting}: ${message}`, [refusal.evidence], {
+    const { message, setting = '' } = refusedRequest.outcome;
+    return fail('connection-limit', `MySQL accepts no more connections by ${setting}: ${message}`, [refusedRequest.evidence], {
       ...data,
       message,
       setting,

@@ -17,7 +17,7 @@ const COUNTERS = [
   },
 ] as const;
 
-/** If more errors than this all come from one node, that node is the suspect rather than MySQL. */
+/** If all errors come from one node and exceed this number, the node is the suspect rather than MySQL. */
 const MAX_ERRORS_ON_ONE_NODE = 3;
 /** A single abort may be unrelated to the errors of the nodes. */
 const MIN_ABORTS = 2;
@@ -42,12 +42,12 @@ export function judgeInterruptions(first: Observation, last: Observation, respon
       const [before, after] = [numericMysqlVariable(first, name), numericMysqlVariable(last, name)];
       return before === undefined ? 0 : (after ?? 0) - before;
     });
-    const rise = sum(increases.filter((increase) => increase > 0));
-    // The aborts explain the errors only if there are at least as many of them.
-    if (rise >= Math.max(MIN_ABORTS, errors.length))
+    const abortCount = sum(increases.filter((increase) => increase > 0));
+    // The aborts explain the errors only if there is at least one abort for each error.
+    if (abortCount >= Math.max(MIN_ABORTS, errors.length))
       return fail(
         code,
-        `MySQL counted ${rise} ${what} during the run, and nodes failed ${errors.length} of its requests with HTTP 500`,
+        `MySQL counted ${abortCount} ${what} during the run, and nodes failed ${errors.length} of its requests with HTTP 500`,
         evidence,
       );
   }

@@ -30,7 +30,7 @@ export interface DatabaseStateKind {
     readonly tables: readonly string[];
     /** The only node whose chats leave no usage rows. */
     readonly faultyNode: string;
-    /** Whether the chats of one node lose their usage rows (`by-kind`), or chats on any node (`some`). */
+    /** Says which chats leave no usage rows: the chats of one node (`by-kind`), or some chats of any node (`some`). */
     readonly failurePattern: PatternName;
     /** True if the lock blocks reads as well as writes. */
     readonly blocksReads: boolean;
@@ -42,8 +42,9 @@ export interface DatabaseStateKind {
     readonly connectMs: number;
     /** The larger of `statementMs` and `connectMs`, or the longest stall. */
     readonly ms: number;
-    /** The fastest node response that needs a token lookup in MySQL, and the fastest that does not. */
+    /** The fastest response of a node to a request that needs a token lookup in MySQL. */
     readonly lookUpMs: number;
+    /** The fastest response of a node to any other request. */
     readonly otherMs: number;
     /** True if MySQL is slow only at times. */
     readonly stalls: boolean;

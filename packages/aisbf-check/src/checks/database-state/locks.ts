@@ -1,6 +1,5 @@
 /**
- * Detects locked tables in MySQL. The `Judging` generators yield requests for the runner to send. A `bracket` is a multi-step request:
- * it writes test rows (`setup`), sends HTTP requests (`stimuli`), and removes the rows again (`teardown`).
+ * Detects locked tables in MySQL. The `Judging` generators yield requests for the runner to send.
  */
 
 import type { ProbeRequest, SqlRequest } from '../../model/probe-request.js';
@@ -19,6 +18,7 @@ const onNewConnection = (statement: SqlRequest): SqlRequest => ({ ...statement, 
 
 /** Repeats a blocked statement at the end of the run and returns whether it succeeds now. A backup, for example, holds its lock briefly. */
 function* isReleased(request: ProbeRequest): Judging<boolean> {
+  // A `bracket` is a multi-step request. It writes test rows (`setup`), sends HTTP requests (`stimuli`) and removes the rows (`teardown`).
   const isWrite = request.kind === 'bracket' && request.setup.length > 0;
   if (request.kind !== 'sql' && !isWrite) return false;
   const retry =
@@ -36,15 +36,15 @@ function* isReleased(request: ProbeRequest): Judging<boolean> {
 
 /**
  * Reports the tables on which any statement of the run waited for a lock. Each table is then read separately, because the error of a join
- * does not say which one is locked.
+ * does not name the locked table.
  */
 export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
-  // This query reads the tables of a token lookup, so that at least one statement of the run depends on them.
+  // This query reads the tables in which nodes look up tokens. A lock on them is then noticed even if no other check reads them.
   const { question: lookup, outcome: lookupOutcome } = yield* observe(tokenLookupRequest);
   const responsesOfAllChecks = yield* afterAll();
   const blocked = mysqlRequestsFailedWith(responsesOfAllChecks, 'store-locked');
-  const [first] = blocked;
-  if (first === undefined) return withoutResponse(lookup, lookupOutcome) ?? pass('no statement waited for a lock', [lookup.key]);
+  const [firstBlocked] = blocked;
+  if (firstBlocked === undefined) return withoutResponse(lookup, lookupOutcome) ?? pass('no statement waited for a lock', [lookup.key]);
   const candidateTables = [...new Set(blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];
   const reads = yield* observeAll(candidateTables.map(tableRequest));
   const isLocked = (index: number): boolean => {
@@ -56,14 +56,14 @@ export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
   // Row locks block only writers. The first table in such a statement is the one that it changes.
   const writtenTables = blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql).slice(0, 1)));
   const tables = blocksReads ? unreadableTables : [...new Set(writtenTables)];
-  const toRetry = blocked.find(({ statements }) => statements.length > 0) ?? first;
+  const toRetry = blocked.find(({ statements }) => statements.length > 0) ?? firstBlocked;
   if (yield* isReleased(toRetry.request))
     return fail(
       'lock-released',
       `a statement on ${tables.join(', ')} waited for a lock, and succeeded at the end of the run`,
-      [first.evidence],
-      { message: first.outcome.message, tables, blocksReads },
+      [firstBlocked.evidence],
+      { message: firstBlocked.outcome.message, tables, blocksReads },
     );
   const reason = `${tables.join(', ')}: ${blocksReads ? 'reads and writes wait' : 'writes wait'} for a lock that another session holds`;
-  return fail('table-locked', reason, [first.evidence], { message: first.outcome.message, tables, blocksReads });
+  return fail('table-locked', reason, [firstBlocked.evidence], { message: firstBlocked.outcome.message, tables, blocksReads });
 }

@@ -21,18 +21,18 @@ const ROUNDS = 3;
 const MAX_NODES = 8;
 /** A short wait is enough, because the other usage rows of this run appeared immediately. */
 const ROW_WAIT_MS = 1000;
-/** How long to wait for a lagging replica. It equals the time that a node may take to show a change. */
+/** How long to wait for a lagging replica. Nodes get the same time to show a change. */
 const REPLICA_LAG_MS = 5000;
 
 /** Returns the nodes to send chats to, or none if extra chats are not possible or could not single out a node. */
-function nodesToCount(ctx: CheckContext) {
+function nodesToTest(ctx: CheckContext) {
   const nodes = probedNodes(ctx.cluster);
   const canCountChats = mayRepeatReads(ctx) && chatForUsageCounting(ctx) !== undefined;
   return canCountChats && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
 }
 
 /** Returns the maximum number of chats. The usage rows are counted before and after each one. */
-export const maxUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToCount(ctx).length;
+export const maxUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToTest(ctx).length;
 
 interface ChatCount {
   readonly node: string;
@@ -41,11 +41,11 @@ interface ChatCount {
   readonly rowsBefore: number | undefined;
 }
 
-/** Sends the rounds until one loses no row. Returns an empty list if a chat fails or cannot be counted. */
+/** Sends rounds of chats, and stops early if no row is lost. Returns an empty list if a chat fails or its rows cannot be counted. */
 function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
   const counted: ChatCount[] = [];
   for (let round = 1; round <= ROUNDS; round += 1) {
-    for (const { id: node } of nodesToCount(ctx)) {
+    for (const { id: node } of nodesToTest(ctx)) {
       const probe = usageProbe(ctx, node, { nth: `usage of ${round}`, withinMs: ROW_WAIT_MS });
       if (probe === undefined) return [];
       // The `bracket` counts the rows, sends the chat, and counts again.
@@ -62,7 +62,7 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
 }
 
 /** True if all rows appear after a while, which means that this tool reads from a lagging replica. */
-function* cameLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<boolean> {
+function* didRowsAppearLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<boolean> {
   const [route, before] = [chatThatWritesUsage(ctx), counted[0]?.rowsBefore];
   if (route === undefined || before === undefined) return false;
   const { outcome } = yield* observe({ ...usageCountRequest(route, 'after lost ones'), pauseMs: REPLICA_LAG_MS, isOptional: true });
@@ -76,18 +76,20 @@ function* cameLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<bo
 export function* judgeLostUsage(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
   const counted = yield* sendCountedChats(ctx);
   const lost = counted.filter(({ isLost }) => isLost);
-  const [first] = lost;
+  const [firstLost] = lost;
   // A single lost row may be chance. If all rows are lost, the counts cannot distinguish the nodes.
-  if (first === undefined || lost.length < 2 || lost.length === counted.length) return undefined;
-  if (yield* cameLate(ctx, counted)) return undefined;
+  if (firstLost === undefined || lost.length < 2 || lost.length === counted.length) return undefined;
+  if (yield* didRowsAppearLate(ctx, counted)) return undefined;
   const evidence = lost.map(({ key }) => key);
   const tables = ['user_token_usage'];
-  const isOneNodeAtFault = counted.every(({ node, isLost }) => (node === first.node ? isLost : !isLost));
+  const isOneNodeAtFault = counted.every(({ node, isLost }) => (node === firstLost.node ? isLost : !isLost));
   if (!isOneNodeAtFault)
     return fail('usage-lost', `${lost.length} of ${counted.length} completed chats left no usage row`, evidence, {
       tables,
       failurePattern: 'some',
+      // The rows are lost on no particular node.
     });
-  const reason = `${lost.length} chats through ${first.node} completed and left no usage row; each of ${counted.length - lost.length} through other nodes left one`;
-  return fail('usage-lost', reason, evidence, { tables, faultyNode: first.node, failurePattern: 'by-kind' });
+  const reason = `${lost.length} chats through ${firstLost.node} completed and left no usage row; each of ${counted.length - lost.length} through other nodes left one`;
+  // `by-kind` is the pattern for losses that are limited to one node.
+  return fail('usage-lost', reason, evidence, { tables, faultyNode: firstLost.node, failurePattern: 'by-kind' });
 }

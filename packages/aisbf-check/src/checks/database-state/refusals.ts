@@ -8,7 +8,7 @@ interface Refusal {
   readonly request: ProbeRequest;
   /** The key of the request, which a test result cites as its evidence. */
   readonly evidence: string;
-  /** The statements that may have been refused. For a multi-step probe (`bracket`), these are its setup writes. */
+  /** The statements that may have been refused. For a multi-step request (`bracket`), these are the writes of its setup. */
   readonly statements: readonly SqlRequest[];
 }
 

@@ -17,18 +17,18 @@ import type { DatabaseStateKind } from './kind.js';
 import { loginRequest, speedRequest } from './requests.js';
 import { judgeStalls } from './stalls.js';
 
-/** The maximum number of timed statements. Several of them keep one slow moment of the server or this machine from deciding the result. */
+/** The maximum number of timed statements. With several samples, one slow moment of MySQL or this machine cannot decide the result. */
 export const MAX_READINGS = 9;
-/** MySQL must be this many times slower than other targets, because a busy machine or a slow network delays all of them alike. */
+/** MySQL must be this many times slower than the nodes or Redis, because a busy machine or a slow network delays all of them alike. */
 const MIN_SLOWDOWN_FACTOR = 3;
-/** This many statements in a row that are clearly fast rule out general slowness. */
+/** Timing stops after this many clearly fast statements in a row. */
 const FAST_STREAK = 3;
 const CLEARLY_FAST_MS = SLOW_THRESHOLDS_MS.response / 4;
 
 const median = (values: readonly number[]): number | undefined => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** Even on a busy machine one of many requests is fast, so a slow minimum means that all of them had to wait. */
-const quickest = (values: readonly number[]): number | undefined => (values.length === 0 ? undefined : Math.min(...values));
+/** Returns the shortest duration. Even a busy machine serves one of many requests fast, so a slow minimum shows a real delay. */
+const fastest = (values: readonly number[]): number | undefined => (values.length === 0 ? undefined : Math.min(...values));
 
 const tookMs = ({ outcome }: Observation): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.tookMs : undefined;
@@ -36,7 +36,7 @@ const tookMs = ({ outcome }: Observation): number | undefined =>
 /** Logins are measured sequentially. The run's regular connections all open at the same moment and would give only one sample. */
 export const MAX_LOGINS = 3;
 
-/** Returns the shortest time to open a connection. Nodes of some releases open one for every statement. */
+/** Returns the shortest time to open a connection. In some AISBF releases, a node opens a new connection for every statement. */
 function* measureLogins(): Judging<{ readonly connectMs: number; readonly evidence: readonly string[] }> {
   const durations: number[] = [];
   const evidence: string[] = [];
@@ -49,14 +49,14 @@ function* measureLogins(): Judging<{ readonly connectMs: number; readonly eviden
     durations.push(ms);
     if (!isSlow(ms, 'mysqlLogin')) break;
   }
-  return { connectMs: quickest(durations) ?? 0, evidence };
+  return { connectMs: fastest(durations) ?? 0, evidence };
 }
 
-/** True if a node has to look up the request's token in the database. */
+/** True if a node has to look up the request's token in the database. That holds for a made-up (`wrong`) token and a user's token. */
 const needsLookUp = ({ cluster }: CheckContext, { bearer }: HttpRequest): boolean =>
   bearer.kind === 'wrong' || (bearer.kind === 'identity' && identityOf(cluster, bearer.id)?.kind === 'user');
 
-/** Returns the fastest node response with a token lookup and the fastest without one. Chats are excluded. */
+/** Returns the fastest node response with a token lookup (`lookUpMs`) and without a lookup (`otherMs`). Chats are excluded. */
 function fastestNodeResponses(
   ctx: CheckContext,
   responses: Responses,
@@ -70,12 +70,12 @@ function fastestNodeResponses(
   });
   const withLookUp = durations.filter(({ isLookUp }) => isLookUp).map(({ ms }) => ms);
   const withoutLookUp = durations.filter(({ isLookUp }) => !isLookUp).map(({ ms }) => ms);
-  return { lookUpMs: quickest(withLookUp), otherMs: quickest(withoutLookUp) };
+  return { lookUpMs: fastest(withLookUp), otherMs: fastest(withoutLookUp) };
 }
 
 /** Returns the fastest Redis response, for comparison. If Redis is slow from this machine too, MySQL is not the cause. */
-const redisMs = (responses: Responses): number | undefined =>
-  quickest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
+const fastestRedisMs = (responses: Responses): number | undefined =>
+  fastest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
 
 /** Tests whether MySQL slows the nodes down: it is slow itself, nodes are slow on requests that need it, and other targets are fast. */
 export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
@@ -89,8 +89,8 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     statementDurations.push(tookMs(observation) ?? 0);
     if (statementDurations.length >= FAST_STREAK && statementDurations.slice(-FAST_STREAK).every((ms) => ms < CLEARLY_FAST_MS)) break;
   }
-  const { connectMs: newConnectionMs, evidence: logins } = yield* measureLogins();
-  evidence.push(...logins);
+  const { connectMs: newConnectionMs, evidence: loginEvidence } = yield* measureLogins();
+  evidence.push(...loginEvidence);
   // Waits for the traffic of the other checks, which shows how fast the nodes respond.
   const responses = yield* afterAll();
   const statementMs = median(statementDurations) ?? 0;
@@ -104,10 +104,10 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     connectMs: newConnectionMs,
     ...omitUndefined({ lookUpMs, otherMs }),
   };
-  const baselineMs = Math.min(...[otherMs, redisMs(responses)].filter((duration) => duration !== undefined));
+  const baselineMs = Math.min(...[otherMs, fastestRedisMs(responses)].filter((duration) => duration !== undefined));
   const isSlowerThanOtherTargets = isSlow(ms, 'response', baselineMs, MIN_SLOWDOWN_FACTOR);
-  const mayDelayNodes = lookUpMs !== undefined && lookUpMs >= ms / 2;
-  if (!isSlowerThanOtherTargets || !mayDelayNodes) {
+  const areLookupsSlowToo = lookUpMs !== undefined && lookUpMs >= ms / 2;
+  if (!isSlowerThanOtherTargets || !areLookupsSlowToo) {
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
     // The slow logins may have coincided with stalls.
     const stalls = isSlow(statementMs, 'response') ? undefined : yield* judgeStalls(ctx, responses);

@@ -1,7 +1,6 @@
 /**
- * Detects intermittent stalls of MySQL in 2 steps. First, the traffic of the run is searched for signs of stalls. If there are any, extra
- * rounds of requests confirm them. A token lookup is a request for which a node must query MySQL. `moments` counts separate periods of
- * lateness. The `Judging` generators yield requests (probes) for the runner to send.
+ * Detects intermittent stalls of MySQL in 2 steps. First, the traffic of the run is searched for signs of stalls. Then extra rounds of
+ * requests confirm the signs. The `Judging` generators yield requests for the runner to send.
  */
 
 import { groupBy } from 'es-toolkit';
@@ -24,40 +23,43 @@ import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
 import { repeatedTokenLookup } from './requests.js';
 
-/** Confirmation is worthwhile only if token lookups took this much longer than usual, in 2 separate periods. */
+/** Token lookups (requests for which a node queries MySQL) suggest stalls if they took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;
 const MIN_LATE_PERIODS = 2;
 /** Confirmation stops after `MAX_ROUNDS` rounds, or after `MAX_QUIET_ROUNDS` (about 5 s) without a late statement. */
 const MAX_ROUNDS = 60;
 const MAX_QUIET_ROUNDS = 20;
 const ROUND_INTERVAL_MS = 200;
-/** A run keeps observing the cluster for `observeMs`. At most this many watch statements are spread over that time. */
-const MAX_WATCHES = 40;
-/** If chats may have waited for MySQL, this many watch statements (about 2 s) are sent even after `observeMs` has passed. */
-const MIN_WATCHES = 8;
-/** This many late statements, together with this many late node responses, rule out chance. */
+/** A run observes the cluster for `observeMs`. During that time, MySQL is polled with at most this many statements. */
+const MAX_POLLS = 40;
+/** If chats may have waited for MySQL, this many polls (about 2 s) are sent even after `observeMs` has passed. */
+const MIN_POLLS = 8;
+/** A stall is confirmed only if both the statements and the token lookups were late this often. */
 const MIN_LATE_STATEMENTS = 4;
 const MIN_LATE_LOOKUPS = 2;
 
 /** The maximum number of requests for detecting stalls. A round has 3 requests. */
-export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_WATCHES;
+export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_POLLS;
 
-/** Returns the time span of a probe. For a statement it excludes the time to connect. */
+/** Returns the time span of a request. For a SQL statement, the span excludes the time to connect. */
 function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
   let ms = 0;
   if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
   return { key, fromMs: atMs, toMs: atMs + ms };
 }
 
-/** The probes of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
+/** The requests of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
 type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
 
-/** Finds the pauses of the statements or of the token lookups, compared with the page of the same round. */
-function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
-  // Each page is moved to the start time of its round's probe, so that the two count as simultaneous.
-  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[probe].atMs }));
+/**
+ * Finds the pauses of the statements or of the token lookups. A pause is a period in which they were late while the page was fast.
+ * In the result, `moments` is the number of pauses, and `elsewhere` is the number of periods in which only the page was late.
+ */
+function pausesIn(rounds: readonly Round[], requestKind: 'statement' | 'lookUp') {
+  // Each page is moved to the start time of the compared request, so that the two count as simultaneous.
+  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[requestKind].atMs }));
   return pausesOf(
-    rounds.map((round) => spanOf(round[probe])),
+    rounds.map((round) => spanOf(round[requestKind])),
     pages,
     { lateMs: SLOW_THRESHOLDS_MS.response },
   );
@@ -70,13 +72,13 @@ const needsMysql = ({ cluster }: CheckContext, { request }: Exchange): boolean =
   request.bearer.kind === 'identity' &&
   identityOf(cluster, request.bearer.id)?.kind === 'user';
 
-/** Returns what a token lookup takes under the load of this run. It is the lower quartile, because a stall can delay half of them. */
+/** Returns the usual duration of a token lookup in this run. It takes the lower quartile, because a stall can delay half of the lookups. */
 function usualDurationMs(lookups: readonly Exchange[]): number {
   const durations = lookups.map(({ tookMs }) => tookMs);
   return quantile(durations, 0.25);
 }
 
-/** True if confirmation is worthwhile: requests that need MySQL were late in several periods, or no other check sent such requests. */
+/** True if the token lookups of the run suggest stalls. It is also true if the run had no lookups, because stalls are then not ruled out. */
 function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const exchanges = httpExchanges(responses.all());
   const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
@@ -86,34 +88,34 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const comparable = lookups.filter(
     (lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? '') && !isDuringLogin(lookup),
   );
-  const lateFromMs = usualDurationMs(comparable) + LATE_NODE_MS;
-  const late = comparable.filter(({ tookMs }) => tookMs >= lateFromMs);
+  const lateThresholdMs = usualDurationMs(comparable) + LATE_NODE_MS;
+  const late = comparable.filter(({ tookMs }) => tookMs >= lateThresholdMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
   // `lateWhileOthersFast` returns the lookups that paused while other requests went through.
   const hasPaused = lateWhileOthersFast(late, responded.map(spanOf), PAUSE_MS).length > 1;
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
 }
 
-/** True if, for more than one provider, some chat took at least `PAUSE_MS` longer than another chat with that provider. */
+/** True if the chats of at least 2 providers vary in duration by `PAUSE_MS` or more. Such chats may have waited for MySQL. */
 function haveChatsPaused(responses: Responses): boolean {
   const chats = httpExchanges(responses.all()).filter(
     ({ request, http }) => request.factors.provider !== undefined && http?.status === 200,
   );
-  const times = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((providerChats) =>
+  const durationsPerProvider = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((providerChats) =>
     providerChats.map(({ tookMs }) => tookMs),
   );
-  return times.filter((durations) => Math.max(...durations) - Math.min(...durations) >= PAUSE_MS).length > 1;
+  return durationsPerProvider.filter((durations) => Math.max(...durations) - Math.min(...durations) >= PAUSE_MS).length > 1;
 }
 
-/** Repeats one statement while the run observes its nodes anyway, because a stall may fall between all other statements of a run. */
-function* pausesWhileObserved(ctx: CheckContext, responses: Responses): Judging<boolean> {
+/** Polls MySQL while the run observes the cluster, and returns whether a poll stalled. The other statements of a run may all miss a stall. */
+function* pollForStall(ctx: CheckContext, responses: Responses): Judging<boolean> {
   const { observeMs } = ctx.cluster.limits;
-  const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_WATCHES);
+  const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_POLLS);
   let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
-  const minWatches = haveChatsPaused(responses) ? MIN_WATCHES : 0;
-  for (let nth = 0; mayRepeatReads(ctx) && nth < MAX_WATCHES; nth += 1) {
+  const minPolls = haveChatsPaused(responses) ? MIN_POLLS : 0;
+  for (let nth = 0; mayRepeatReads(ctx) && nth < MAX_POLLS; nth += 1) {
     const isTimeLeft = nowMs + pauseMs < observeMs;
-    if (!isTimeLeft && nth >= minWatches) break;
+    if (!isTimeLeft && nth >= minPolls) break;
     const observation = yield* observe({ ...repeatedTokenLookup(`watch-${nth}`), pauseMs, isOptional: true });
     const wasSkipped = observation.outcome.kind === 'withheld';
     if (wasSkipped) break;
@@ -138,12 +140,12 @@ function nodeRequestsFor(ctx: CheckContext, round: number): readonly HttpRequest
 }
 
 /**
- * Detects intermittent stalls of MySQL, including brief table locks. Statements are then usually fast but late in several periods, and nodes
- * are late only for requests that need MySQL. A suspicion from the run's traffic is confirmed in extra rounds while nothing else is in flight.
+ * Detects intermittent stalls of MySQL, including brief table locks. With such stalls, most statements are fast and a few are late.
+ * Nodes are late only for requests that need MySQL. The confirmation rounds run while no other request is in flight.
  */
 export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
   if (nodeRequestsFor(ctx, 0).length === 0) return undefined;
-  const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pausesWhileObserved(ctx, responses));
+  const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pollForStall(ctx, responses));
   if (!needsConfirmation) return undefined;
   const rounds: Round[] = [];
   let lastLateRound = 0;
@@ -158,7 +160,7 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     const roundCount = rounds.length;
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
     const hasTooFewLateStatements = statementPauses.moments < MIN_LATE_STATEMENTS;
-    // `elsewhere` counts the late pages. On a busy machine a page takes longer than a statement, so only the lookups must outnumber them.
+    // A busy machine delays pages too, so the lookups must be late at least twice as often as the pages.
     const hasTooFewLateLookups = lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere);
     const isAlwaysSlow = statementPauses.moments === roundCount;
     if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) continue;

@@ -16,16 +16,18 @@ import type { DatabaseStateKind } from './kind.js';
 
 type Result = TestResult<DatabaseStateKind> | undefined;
 
+/** Returns the tables that the nodes need. The `contract` describes the cluster's AISBF release. */
 const tablesOf = ({ contract }: CheckContext): readonly string[] => Object.keys(contract.requiredColumns);
 
 /** Returns the maximum number of queries: each table is read once, and may be searched for malformed rows. */
 export const maxTableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
 
-/** Reads use the nodes' own MySQL account if the cluster file declares it. */
-const nodesAccount = ({ cluster }: CheckContext): SqlRequest['account'] => (cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes');
+/** Returns the MySQL account to read with: the account of the nodes if the cluster file declares it, otherwise this tool's `read` account. */
+const accountForReads = ({ cluster }: CheckContext): SqlRequest['account'] =>
+  cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes';
 
 function* readTable(ctx: CheckContext, table: string): Judging<Exchange<SqlRequest> & { readonly table: string }> {
-  const request = sqlRequest({ title: `a row of ${table}`, sql: `SELECT 1 FROM ${table} LIMIT 1`, account: nodesAccount(ctx) });
+  const request = sqlRequest({ title: `a row of ${table}`, sql: `SELECT 1 FROM ${table} LIMIT 1`, account: accountForReads(ctx) });
   return { ...exchangeOf(request, yield* observe(request)), table };
 }
 
@@ -51,15 +53,15 @@ function* judgeReadable(ctx: CheckContext): Judging<Result> {
 }
 
 /** Returns the query for rows whose `config` is not valid JSON. It selects only their owners, because a configuration contains API keys. */
-function malformedRows(ctx: CheckContext, table: string, usernames: readonly string[]): SqlRequest {
-  const rows = `FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username IN (${usernames.map(() => '?').join(', ')}) AND NOT JSON_VALID(c.config) LIMIT 5`;
+function malformedRowsRequest(ctx: CheckContext, table: string, usernames: readonly string[]): SqlRequest {
+  const fromClause = `FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username IN (${usernames.map(() => '?').join(', ')}) AND NOT JSON_VALID(c.config) LIMIT 5`;
   return sqlRequest({
     title: `malformed rows of ${table}`,
-    sql: `SELECT u.username ${rows}`,
+    sql: `SELECT u.username ${fromClause}`,
     // The request's key is derived from this former query, so that old run records still match.
-    asks: { sql: `SELECT c.id, u.username ${rows}`, params: usernames },
+    asks: { sql: `SELECT c.id, u.username ${fromClause}`, params: usernames },
     params: usernames,
-    account: nodesAccount(ctx),
+    account: accountForReads(ctx),
   });
 }
 
@@ -69,7 +71,7 @@ function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Res
   const usernames = [...new Set(failingIdentityIds.flatMap((id) => identityOf(ctx.cluster, id)?.username ?? []))].toSorted();
   if (usernames.length === 0) return undefined;
   const tables = tablesOf(ctx).filter((table) => ctx.contract.requiredColumns[table]?.includes('config'));
-  const reads = yield* observeAll(tables.map((table) => malformedRows(ctx, table, usernames)));
+  const reads = yield* observeAll(tables.map((table) => malformedRowsRequest(ctx, table, usernames)));
   for (const [index, { question: request, outcome }] of reads.entries()) {
     const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
     if (rows.length === 0) continue;
@@ -88,7 +90,8 @@ export const internalErrorsIn = (responses: Responses): readonly Exchange[] =>
 /** If most nodes return internal errors, looks for unreadable tables and malformed rows. Otherwise it sends nothing. */
 export function* judgeTables(ctx: CheckContext, responses: Responses): Judging<Result> {
   const errors = internalErrorsIn(responses);
-  const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
-  if (2 * nodes.size <= probedNodes(ctx.cluster).length) return undefined;
+  const failingNodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
+  const doMostNodesFail = 2 * failingNodes.size > probedNodes(ctx.cluster).length;
+  if (!doMostNodesFail) return undefined;
   return (yield* judgeReadable(ctx)) ?? (yield* judgeRows(ctx, errors));
 }

@@ -1,7 +1,6 @@
 /**
- * Tests that chats leave usage rows in MySQL. It counts the rows of one user and provider (`counted`) before and after the run's chats.
- * The `Judging` generators yield requests for the runner to send. A `bracket` is a multi-step request that reads the database `before`
- * and `after` it sends other requests (`stimuli`).
+ * Tests that chats leave usage rows in MySQL. It counts the rows of one user and provider before and after the run's chats.
+ * The `Judging` generators yield requests for the runner to send.
  */
 
 import { uniqBy } from 'es-toolkit';
@@ -28,6 +27,7 @@ const GRACE_MS = 3000;
 const ROUNDING_MS = 1000;
 
 export interface UsageBefore {
+  /** The user and the provider (`model`) whose rows are counted. */
   readonly counted: CountedChat;
   readonly rows: number;
   /** When the count was finished, in milliseconds since the run began. */
@@ -45,21 +45,24 @@ export function* countUsageBeforeChats(ctx: CheckContext): Judging<UsageBefore |
 
 const createdSchema = z.looseObject({ created: z.number() });
 
-/** True if the provider really generated this completion. One from the response cache is older than its request and leaves no usage row. */
+/** True if the provider really generated this completion. A cached completion is older than its request and leaves no usage row. */
 function wasExecuted({ http, reading: { meaning: completion }, tookMs }: ExchangeWithResponse): boolean {
   const createdSeconds = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
   const ageMs = Date.parse(http.headers['date'] ?? '') - 1000 * createdSeconds;
   return (completion.totalTokens ?? 0) > 0 && ageMs <= tookMs + ROUNDING_MS;
 }
 
-/** Returns the minimum number of rows that these chats leave. Each prompt counts once, because a repeated one may come from the cache. */
-const minExpectedRows = (calls: readonly ExchangeWithResponse[]): number =>
-  uniqBy(calls, ({ request }) => JSON.stringify(request.body)).filter((call) =>
-    call.request.chat?.stream === true ? call.reading.meaning.code === 'completed' : wasExecuted(call),
+/** Returns the minimum number of rows that these chats leave. Each prompt counts once, because a repeated prompt may be served from the cache. */
+const minExpectedRows = (chats: readonly ExchangeWithResponse[]): number =>
+  uniqBy(chats, ({ request }) => JSON.stringify(request.body)).filter((chat) =>
+    chat.request.chat?.stream === true ? chat.reading.meaning.code === 'completed' : wasExecuted(chat),
   ).length;
 
-/** True if another check counted a single chat and found no row. The total can hide that loss, because rotations add rows for the same provider. */
-const hasUncountedChat = (responses: Responses): boolean =>
+/**
+ * True if another check found no new row after a single chat. Such a check uses a `bracket`: a request that counts the rows `before` and
+ * after it sends the chat (`stimuli`). The total count can hide this loss, because other routes add rows for the same provider.
+ */
+const hasChatWithoutRow = (responses: Responses): boolean =>
   [...responses.all()].some(
     ({ question: request, outcome }) =>
       request.kind === 'bracket' &&
@@ -69,8 +72,8 @@ const hasUncountedChat = (responses: Responses): boolean =>
   );
 
 /**
- * Tests that the run's chats left rows in `user_token_usage`. Only nodes that are proven to use this database are expected to write them.
- * The proof is that a node recognized the canary: a temporary (`ephemeral`) token that another check inserted into this database.
+ * Tests that the run's chats left rows in `user_token_usage`. Rows are expected only from nodes that are proven to use this database.
+ * For that proof, another check inserts a temporary (`ephemeral`) token into the database, and the node must recognize the token.
  */
 export function* judgeUsage(
   ctx: CheckContext,
@@ -79,33 +82,35 @@ export function* judgeUsage(
 ): Judging<TestResult<DatabaseStateKind> | undefined> {
   const exchanges = httpExchanges(responses.all()).filter(hasResponse);
   // A node gives this refusal only if it found the token.
-  const canaries = exchanges.filter(
+  const recognizedTokenRequests = exchanges.filter(
     ({ request, reading }) => request.bearer.kind === 'ephemeral' && reading.refusal === 'user-token-on-global-path',
   );
-  const provenNodes = new Set(canaries.map(({ request }) => request.factors.node));
-  const calls = exchanges.filter(({ request: { chat, factors: labels }, fromMs }) => {
+  const provenNodes = new Set(recognizedTokenRequests.map(({ request }) => request.factors.node));
+  const countedChats = exchanges.filter(({ request: { chat, factors: labels }, fromMs }) => {
     const isOfCountedRoute = labels.identity === counted.identity.id && labels.provider === counted.model.id;
     return chat?.kind === 'direct' && isOfCountedRoute && fromMs > atMs;
   });
-  const chats = calls.filter((call) => provenNodes.has(call.request.factors.node) && wasExecuted(call));
-  if (chats.length < MIN_CHATS) return undefined;
+  const provenChats = countedChats.filter((chat) => provenNodes.has(chat.request.factors.node) && wasExecuted(chat));
+  if (provenChats.length < MIN_CHATS) return undefined;
   const rowsAfter = sqlCountOf((yield* observe(usageCountRequest(counted, 'after all chats'))).outcome);
   if (rowsAfter === undefined || rowsAfter < rows) return undefined;
   const areAllNodesProven = probedNodes(ctx.cluster).every(({ id }) => provenNodes.has(id));
   if (rowsAfter > rows) {
     if (!areAllNodesProven) return undefined;
-    const areSomeRowsMissing = rowsAfter - rows < minExpectedRows(calls) || hasUncountedChat(responses);
+    const areSomeRowsMissing = rowsAfter - rows < minExpectedRows(countedChats) || hasChatWithoutRow(responses);
     if (!areSomeRowsMissing) return undefined;
     return yield* judgeLostUsage(ctx);
   }
   // No new row has appeared, so the count (column `n`) is polled a little longer.
   const count = usageCountRequest(counted, 'a moment later');
   const wait = { read: count, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs: GRACE_MS } as const;
-  const after = yield* observe(bracketRequest({ title: 'late usage rows', effect: 'read', before: [count], stimuli: [], after: [wait] }));
-  const { outcome } = after;
+  const pollObservation = yield* observe(
+    bracketRequest({ title: 'late usage rows', effect: 'read', before: [count], stimuli: [], after: [wait] }),
+  );
+  const { outcome } = pollObservation;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const finalRows = sqlCountOf(outcome.answer.after[0]?.outcome);
   if (finalRows !== rows) return undefined;
-  const reason = `${chats.length} chats of ${counted.identity.id} over ${counted.model.id} completed, and user_token_usage has no new row for them`;
-  return fail('usage-lost', reason, [after.question.key], { tables: ['user_token_usage'] });
+  const reason = `${provenChats.length} chats of ${counted.identity.id} over ${counted.model.id} completed, and user_token_usage has no new row for them`;
+  return fail('usage-lost', reason, [pollObservation.question.key], { tables: ['user_token_usage'] });
 }

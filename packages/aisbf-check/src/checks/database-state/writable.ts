@@ -22,8 +22,8 @@ const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only']
 const OFF_VALUES = ['OFF', '0', undefined];
 
 /**
- * True if the run inserted a row, as the setup of a multi-step request (`bracket`). A read-only `mysql.url` is then just a replica of a server
- * that accepts writes.
+ * True if the run wrote a test row. Test rows are written in the `setup` of a multi-step request (`bracket`), with the `write` account.
+ * If that worked although the server at `mysql.url` is read-only, that server is only a replica.
  */
 const hasAcceptedWrites = (responses: Responses): boolean =>
   [...responses.all()].some(
@@ -42,9 +42,9 @@ function* judgeNodesWritePrivilege(ctx: CheckContext): Judging<TestResult<Databa
 
 /** Tests whether the database accepts writes. A demoted primary looks healthy to a client that only reads. */
 export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
-  const usage = yield* countUsageBeforeChats(ctx);
+  const usageBefore = yield* countUsageBeforeChats(ctx);
   const settings = yield* observe(settingsRequest);
-  const denied = yield* judgeNodesWritePrivilege(ctx);
+  const privilegeFailure = yield* judgeNodesWritePrivilege(ctx);
   // Waits for the other checks, because some of them write to the database.
   const responses = yield* afterAll();
   const [refusal] = mysqlRequestsFailedWith(responses, 'store-read-only');
@@ -56,17 +56,18 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   if (noResponse !== undefined) return noResponse;
   const isReadOnly = READ_ONLY_VARIABLES.some((name) => !OFF_VALUES.includes(mysqlVariable(settings, name)));
   const evidence = [settings.question.key];
-  if (denied !== undefined) return denied;
+  if (privilegeFailure !== undefined) return privilegeFailure;
   const tableFailure = yield* judgeTables(ctx, responses);
   if (tableFailure !== undefined) return tableFailure;
-  // Usage rows are not counted on a replica, which shows them late, or under a lock, which the `locks` test case reports.
-  const isCountable = usage !== undefined && !isReadOnly && mysqlRequestsFailedWith(responses, 'store-locked').length === 0;
-  let lost: TestResult<DatabaseStateKind> | undefined;
-  if (isCountable) lost = yield* judgeUsage(ctx, usage, responses);
-  if (!isReadOnly) return lost ?? pass('MySQL takes writes', evidence);
+  // Usage rows are not counted on a replica, because a replica shows them late.
+  // They are not counted under a lock either. The `locks` test case reports the lock.
+  const isCountable = usageBefore !== undefined && !isReadOnly && mysqlRequestsFailedWith(responses, 'store-locked').length === 0;
+  let usageFailure: TestResult<DatabaseStateKind> | undefined;
+  if (isCountable) usageFailure = yield* judgeUsage(ctx, usageBefore, responses);
+  if (!isReadOnly) return usageFailure ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
-  // Only writing a test row (a canary) could decide this. The result says what prevents that: a missing setting, or the permission.
+  // Only writing a test row (a canary) could decide between these 2 cases. The result names the setting or permission that is missing for it.
   const missingSetting = settingMissingForCanary(ctx);
   const lacksOnlyPermission = missingSetting === undefined && !isEffectAllowed(ctx, 'mutates');
   const skipped = lacksOnlyPermission ? mutatesNotAllowed(reason) : skippedForMissingSetting(missingSetting ?? 'writeUrl', reason);

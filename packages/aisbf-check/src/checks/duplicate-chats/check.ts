@@ -23,29 +23,29 @@ import { casesWithOneUsageRow } from './subjects.js';
 
 const CHECK = 'duplicate-chats';
 type Result = TestResult<DuplicateChatsKind>;
-/** Upper bounds of the requests besides the first chat: those up to and including a second chat, and those of each confirmation round. */
+/** The maximum number of requests that count rows and send a second chat, before any confirmation round. */
 const MAX_EXTRA_REQUESTS = 10;
 const MAX_REQUESTS_PER_ROUND = 8;
 
 /** Sends one chat of a route through the balancer and counts its usage rows. More than 1 row suggests a retry, which is then confirmed. */
 function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
-  const subject = routeAndChatOf(ctx, testCase);
-  if (subject === undefined) return needMissing('a route', 'there is no such route');
+  const routeAndChat = routeAndChatOf(ctx, testCase);
+  if (routeAndChat === undefined) return needMissing('a route', 'there is no such route');
   // `keyOf` returns the key of a chat's response in the response cache.
-  const keyOf = yield* responseKeys(ctx, subject.chat);
-  const { verdict: chatResult, sent } = yield* withRowsCounted(subject.chat, keyOf(), judgeRouteChat(ctx, testCase));
+  const keyOf = yield* responseKeys(ctx, routeAndChat.chat);
+  const { verdict: chatResult, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, testCase));
   if (sent === undefined) return chatResult;
-  const { question: chat } = sent;
+  const { question: chatRequest } = sent;
   const ms = Math.round(sent.observation.durationMs);
-  // Rebuilds the request that counted the rows around the chat, to look up its outcome. The runner recognizes it and sends nothing again.
-  const countingRequest = rowCountingBracket(subject.chat, chat, extraRowWaitMs(ms));
-  const evidence = [chat.key, countingRequest.key];
+  // `withRowsCounted` has already sent this request. Building it again only looks up its outcome, and sends nothing.
+  const countingRequest = rowCountingBracket(routeAndChat.chat, chatRequest, extraRowWaitMs(ms));
+  const evidence = [chatRequest.key, countingRequest.key];
   if (chatResult.status !== 'pass')
     return unknown('inconclusive', `the chat did not complete: ${chatResult.reason}`, evidence, { because: 'no-completion' });
   const rows = yield* newUsageRows(countingRequest);
   if (rows === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence);
-  const first = { ...subject.chat, keyOf, ms, evidence };
-  if (rows >= 2) return yield* confirmRepeats(ctx, first, [rows]);
+  const firstChat = { ...routeAndChat.chat, keyOf, ms, evidence };
+  if (rows >= 2) return yield* confirmRepeats(ctx, firstChat, [rows]);
   const data = { rows: [rows], ms };
   if (rows === 0)
     return notApplicable('inconclusive', 'the chat left no usage row, so nothing can be counted', evidence, {
@@ -54,10 +54,10 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
     });
   const cachedMs = yield* cachedForMs(countingRequest, sent.observation);
   if (couldCacheHideRetry(cachedMs)) {
-    // The response was cached well before it arrived, so a retry would have left no row. That may be chance, so a second chat decides.
-    const second = yield* sendAnotherCountedChat(ctx, first, 'late');
-    if (second.rows >= 2) return yield* confirmRepeats(ctx, first, [rows, second.rows]);
-    if (couldCacheHideRetry(second.cachedMs)) return retryHiddenByCacheResult(first, [rows, second.rows], second);
+    // The response was cached long before it reached the client, so a retry would have left no row. A second chat shows whether that was chance.
+    const secondChat = yield* sendAnotherCountedChat(ctx, firstChat, 'late');
+    if (secondChat.rows >= 2) return yield* confirmRepeats(ctx, firstChat, [rows, secondChat.rows]);
+    if (couldCacheHideRetry(secondChat.cachedMs)) return retryHiddenByCacheResult(firstChat, [rows, secondChat.rows], secondChat);
   }
   return pass(`one chat of ${ms} ms left one usage row; not covered: a balancer that repeats slower ones`, evidence, data);
 }

@@ -1,6 +1,6 @@
 /**
  * Confirms that the balancer retries chats. Each execution of a chat leaves one usage row in MySQL, but other clients with the same token
- * add rows too. `nth` is a label that makes a request distinct from earlier ones. The `Judging` generators yield requests for the runner to send.
+ * add rows too. The `Judging` generators yield requests for the runner to send.
  */
 
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -20,12 +20,12 @@ import type { DuplicateChatsKind } from './kind.js';
 type Result = TestResult<DuplicateChatsKind>;
 
 /** No balancer retries a request sooner than this. */
-const SOONEST_REPEAT_MS = 200;
+const MIN_RETRY_DELAY_MS = 200;
 
-/** True if the response was cached for long enough before it reached the client that a retry could have been served from the cache. */
-export const couldCacheHideRetry = (cachedMs: number): boolean => cachedMs >= SOONEST_REPEAT_MS;
+/** True if a retry could have been served from the cache. `cachedMs` is the time between caching the response and its arrival at the client. */
+export const couldCacheHideRetry = (cachedMs: number): boolean => cachedMs >= MIN_RETRY_DELAY_MS;
 
-/** The idle period, in which no row may appear, is this many times as long as the wait for a chat's extra row, up to `MAX_IDLE_MS`. */
+/** To detect other clients, the check idles and watches for new rows. It idles this many times as long as it waits for the row of a retry. */
 const IDLE_FACTOR = 10;
 const MAX_IDLE_MS = 10_000;
 
@@ -41,9 +41,10 @@ export interface FirstCountedChat extends CountedChat {
   readonly evidence: readonly string[];
 }
 
-/** The usage rows that a chat left, and how long its response was in the response cache before it arrived. */
 interface ChatTraces {
+  /** The number of usage rows that the chat left. */
   readonly rows: number;
+  /** The time between caching the response and its arrival at the client. */
   readonly cachedMs: number;
   /** The keys of the requests, as evidence for the result. */
   readonly keys: readonly string[];
@@ -51,6 +52,7 @@ interface ChatTraces {
 
 const NO_TRACES: ChatTraces = { rows: 0, cachedMs: 0, keys: [] };
 
+/** `nth` is a label that distinguishes the new chat from earlier chats. */
 const similarChatOptions = ({ identity, model }: FirstCountedChat, nth: string) => ({
   identity,
   model,
@@ -71,7 +73,7 @@ function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, c
 export const sendAnotherCountedChat = (ctx: CheckContext, first: FirstCountedChat, nth: string): Judging<ChatTraces> =>
   sendAndCount(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similarChatOptions(first, nth) }), first.keyOf(nth));
 
-/** Counts a chat sent directly to a node. If that leaves exactly 1 row, also counts one through the balancer. */
+/** Sends a chat directly to a node and counts its rows. If it leaves exactly 1 row, does the same through the balancer. */
 function* countDirectAndBalanced(
   ctx: CheckContext,
   first: FirstCountedChat,
@@ -104,7 +106,7 @@ export function retryHiddenByCacheResult(
 }
 
 /**
- * Confirms that extra usage rows are caused by the balancer. It compares chats through the balancer with direct ones, and then with an idle period.
+ * Confirms that the balancer causes the extra usage rows. A direct chat must leave only 1 row, and no row may appear while the check is idle.
  * @param earlierRows the number of rows that each earlier chat left
  */
 export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, earlierRows: readonly number[]): Judging<Result> {
@@ -115,8 +117,9 @@ export function* confirmRepeats(ctx: CheckContext, first: FirstCountedChat, earl
     if (round.balanced.rows < 2) break;
   }
   const rows = [...earlierRows, ...rounds.map(({ balanced }) => balanced.rows)];
-  const last = rounds.at(-1)?.balanced ?? NO_TRACES;
-  if (last.rows === 1 && couldCacheHideRetry(last.cachedMs)) return retryHiddenByCacheResult(first, rows, last);
+  const lastBalancedChat = rounds.at(-1)?.balanced ?? NO_TRACES;
+  if (lastBalancedChat.rows === 1 && couldCacheHideRetry(lastBalancedChat.cachedMs))
+    return retryHiddenByCacheResult(first, rows, lastBalancedChat);
   const hasExtraRowsEachRound = rounds.every(({ balanced }) => balanced.rows >= 2);
   const idleMs = Math.min(MAX_IDLE_MS, IDLE_FACTOR * extraRowWaitMs(first.ms));
   let idleRows = 0;

@@ -16,7 +16,7 @@ import { type CountedChat, usageCountRequest } from '../scenarios/usage-rows.js'
 const MIN_WAIT_MS = 300;
 const MAX_WAIT_MS = 3000;
 
-/** Returns how long to wait for the row of a second execution. It appears within about one chat's duration, so 1.5 times that is enough. */
+/** Returns how long to wait for the row of a second execution. That row appears within about one chat's duration. The factor 1.5 adds a margin. */
 export const extraRowWaitMs = (chatMs: number): number => Math.round(Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, 1.5 * chatMs)));
 
 /**
@@ -43,18 +43,18 @@ export function* newUsageRows(bracket: BracketRequest): Judging<number | undefin
   return before === undefined || after === undefined ? undefined : after - before;
 }
 
-/** Returns how long the response was in the response cache before it arrived. A retry in that time would have been served from the cache. */
+/** Returns the time between caching the response and its arrival at the client. A retry in that time would have been served from the cache. */
 export function* cachedForMs(bracket: BracketRequest, chat: Observation): Judging<number> {
   const { outcome } = yield* observe(bracket);
-  const [cached] = outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? (outcome.answer.meanwhile ?? []) : [];
-  return cached?.satisfied === true ? Math.max(0, Math.round(chat.atMs + chat.durationMs - cached.atMs)) : 0;
+  const [cachePoll] = outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? (outcome.answer.meanwhile ?? []) : [];
+  return cachePoll?.satisfied === true ? Math.max(0, Math.round(chat.atMs + chat.durationMs - cachePoll.atMs)) : 0;
 }
 
 const isThroughBalancer = (request: ProbeRequest): request is HttpRequest =>
   request.kind === 'http' && request.to.kind === 'balancer' && request.chat !== undefined;
 
-/** Returns the longest duration of earlier chats with the same identity and provider. Direct chats are sent before balanced ones. */
-function longestMs(responses: Responses | undefined, { factors: { provider, identity } }: HttpRequest): number {
+/** Returns the longest duration of earlier chats with the same identity and provider. The run sends such chats directly to the nodes first. */
+function longestSimilarChatMs(responses: Responses | undefined, { factors: { provider, identity } }: HttpRequest): number {
   const isSimilarChat = (request: ProbeRequest): boolean => {
     if (request.kind !== 'http' || request.chat === undefined) return false;
     return request.factors.provider === provider && request.factors.identity === identity;
@@ -64,25 +64,25 @@ function longestMs(responses: Responses | undefined, { factors: { provider, iden
 }
 
 /**
- * Runs a generator and counts the usage rows around each chat that it sends through the balancer. Each chat is yielded together with its
- * bracket, so the runner sends it only once, inside the bracket, even if other test cases wait for the same chat.
+ * Runs a generator and counts the usage rows around each chat that the generator sends through the balancer. Each chat is yielded together
+ * with its bracket. The runner then sends the chat only inside the bracket, even if other test cases wait for the same chat.
  */
-export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | undefined, work: Judging<T>): Judging<T> {
+export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | undefined, generator: Judging<T>): Judging<T> {
   const brackets = new Map<string, BracketRequest>();
   let latestResponses: Responses | undefined;
-  let step = work.next();
+  let step = generator.next();
   while (step.done !== true) {
     const pendingBrackets: BracketRequest[] = [];
     for (const chat of step.value.filter(isThroughBalancer)) {
       const bracket =
-        brackets.get(chat.key) ?? rowCountingBracket(counted, chat, extraRowWaitMs(longestMs(latestResponses, chat)), cacheKey);
+        brackets.get(chat.key) ?? rowCountingBracket(counted, chat, extraRowWaitMs(longestSimilarChatMs(latestResponses, chat)), cacheKey);
       brackets.set(chat.key, bracket);
       // If counting failed, the bracket has finished without sending its chat and must not be awaited again.
       if (latestResponses?.get(bracket.key) === undefined) pendingBrackets.push(bracket);
     }
     const responses: Responses = yield pendingBrackets.length === 0 ? step.value : [...step.value, ...pendingBrackets];
     latestResponses = responses;
-    step = work.next(responses);
+    step = generator.next(responses);
   }
   return step.value;
 }

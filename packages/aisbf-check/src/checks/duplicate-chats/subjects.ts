@@ -17,19 +17,19 @@ export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly
     const model = contract.parseModel(modelName);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     if (expect.streaming === true || expect.status !== 200) return [];
-    return identities.flatMap((name) => {
-      const identity = identityOf(cluster, name);
+    return identities.flatMap((identityId) => {
+      const identity = identityOf(cluster, identityId);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
       // The contract describes which models the AISBF release serves to this user.
       const isServed = contract.chatTarget(model, identity) !== undefined && contract.serves(model, identity);
-      const isOwn = model.kind === 'user-provider';
-      const mayCallProvider = isOwn || identity.role === 'admin';
+      const isOwnProvider = model.kind === 'user-provider';
+      const mayCallProvider = isOwnProvider || identity.role === 'admin';
       if (!isServed || !mayCallProvider) return [];
-      return [{ testCase: { check, identity: name, route: id, entry: 'balancer' as const }, isOwn }];
+      return [{ testCase: { check, identity: identityId, route: id, entry: 'balancer' as const }, isOwnProvider }];
     });
   });
   return candidates
-    .toSorted((a, b) => Number(b.isOwn) - Number(a.isOwn))
+    .toSorted((a, b) => Number(b.isOwnProvider) - Number(a.isOwnProvider))
     .slice(0, MAX_TEST_CASES)
     .map(({ testCase }) => testCase);
 }

@@ -21,6 +21,7 @@ function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judgin
 }
 
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
+  // The `contract` describes the API of the cluster's AISBF release. It names a path of this user, and the status that a valid token gets.
   const { path, accepted: expected } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
   const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
@@ -36,6 +37,7 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
   // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });
+  // `let-in` means that the node accepted a caller that it must reject.
   if (isMcpOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
   return pass(`${id} is accepted below its own path`, evidence, { status });
 }

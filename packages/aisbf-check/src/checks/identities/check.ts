@@ -12,7 +12,7 @@ import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
 
-// The `part` of a test case says what it tests. These parts exist besides `no-token` and `wrong-token`.
+// The `part` of a test case says what it tests. The parts `no-token` and `wrong-token` test that a node rejects an unknown caller.
 /** A node accepts a declared identity. */
 const ACCEPTED = 'accepted';
 /** A node belongs to this environment, and not to a neighbouring one such as staging. */

@@ -8,13 +8,13 @@ import { tokenProbe, toNode } from '../probes/http.js';
 import { judgeIdentity } from './accepted.js';
 import type { IdentitiesKind } from './kind.js';
 
-/** Returns the names of the neighbours (other environments, such as staging) that declare a token by which their nodes can be recognized. */
+/** Returns the names of the neighbours (other environments, such as staging) that declare a token (`probe`) for recognizing their nodes. */
 export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[] =>
   cluster.neighbours.filter(({ probe }) => probe !== undefined).map(({ name }) => name);
 
 /**
- * Tests whether a node belongs to this environment, which it does if it accepts any declared identity. Only a node that knows none of them
- * is sent the tokens of the neighbours, to find out where it belongs.
+ * Tests whether a node belongs to this environment. It does if it accepts any declared identity.
+ * If it knows none of the identities, it is sent the tokens of the neighbours, to find out where it belongs.
  */
 export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<TestResult<IdentitiesKind>> {
   const attempts = yield* together(ctx.cluster.identities.map((identity) => attempt(judgeIdentity(ctx, node, identity))));
@@ -26,7 +26,7 @@ export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<Test
   const areAllTokensUnknown = results.length > 0 && results.every(({ data }) => data['refusal'] === 'unknown-token');
   if (!areAllTokensUnknown)
     return notApplicable('inconclusive', `whether ${node} knows any user of this environment could not be evaluated`, evidence, {
-      because: 'untold',
+      because: 'untold', // The responses do not show whether the node knows the tokens.
     });
   const environments = neighboursWithToken(ctx);
   const requests = environments.map((name) => tokenProbe(ctx, toNode(node), { kind: 'neighbour', name } satisfies Bearer));

@@ -44,7 +44,7 @@ export function* judgeUnknownCaller(
   const { status } = response;
   const { schema } = ctx.contract.endpoints[ctx.contract.tokenProbe];
   const isSuccess = status >= 200 && status < 300;
-  // A page from a proxy in front of the node does not show whom the node accepts.
+  // A proxy in front of the node may send its own page. That page does not show whom the node accepts, and counts as `garbage`.
   if (isSuccess && !schema.safeParse(response.json).success)
     return fail('garbage', `${node} returns ${status} to ${caller}, with a body that is not from AISBF`, evidence, { status });
   if (isSuccess) return fail('let-in', `${node} accepts ${caller}`, evidence, { status });

@@ -25,8 +25,8 @@ function differenceOf({ username, role, scope }: Identity, owner: TokenOwner): D
 }
 
 /**
- * Tests whether an identity's database row matches the cluster file. An unreadable database and a missing token are not failures here:
- * the database checks report the former, and the test cases of the nodes report the latter.
+ * Tests whether an identity's database row matches the cluster file. An unreadable database is not a failure here, because the database
+ * checks report it. A missing token is not a failure either, because the test cases of the nodes report it.
  */
 export function* judgeIdentityRow(ctx: CheckContext, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind } = identity;

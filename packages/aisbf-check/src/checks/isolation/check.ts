@@ -22,8 +22,9 @@ function concurrentCases(ctx: CheckContext): readonly TestCase[] {
 const CHECK = 'isolation';
 
 /**
- * Detects responses that go to the wrong client. The `tenants` test cases cover a user's route that has the same id as a global one and may
- * share its cache entries. The `concurrent` test cases cover responses that are swapped between simultaneous chats.
+ * Detects responses that go to the wrong client. There are 2 kinds of test case:
+ * - `tenants`: a user's own route has the same id as a global route, so the two may share cache entries.
+ * - `concurrent`: a node may swap the responses of simultaneous chats.
  */
 export const isolation: Check<IsolationKind> = defineCheck({
   id: CHECK,

@@ -23,7 +23,7 @@ export interface ConcurrentClient {
   readonly route: string;
 }
 
-/** Picks for each identity the first route that names one provider, which no other client uses. The result is cached for the run. */
+/** Picks at most one client for each identity, from its first route to a provider that is still unused. The result is cached for the run. */
 export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly ConcurrentClient[] => {
   const clientsByIdentity = new Map<string, ConcurrentClient>();
   for (const route of routesExpectedToSucceed(ctx.cluster)) {
@@ -43,6 +43,7 @@ export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly 
 
 /** Returns why concurrent chats cannot be tested, or undefined if they can. */
 export const whyNoConcurrentClients = (ctx: CheckContext): string | undefined =>
+  // `company` names the hint that says how to declare 2 such users.
   concurrentClients(ctx).length < 2 ? `needs two users with routes to different providers; ${declarationHint('company')}` : undefined;
 
 /** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */

@@ -50,8 +50,9 @@ function* readyClients(ctx: CheckContext, node: string): Judging<readonly Concur
 }
 
 /**
- * Has several clients send chats to a node concurrently, each with a unique word to repeat, and returns the completed chats. All nodes are
- * tested at the same time, so responses swapped between nodes show too. More chats follow only if at least 2 models repeat their word.
+ * Has several clients send chats to a node concurrently, and returns the completed chats. Each chat asks the model to repeat a unique word.
+ * Further chats follow the first ones only if at least 2 models repeat their word.
+ * All nodes are tested at the same time, so responses that are swapped between nodes are detected too.
  */
 export function* sendConcurrentChats(ctx: CheckContext, node: string): Judging<readonly CompletedChat[]> {
   const ready = yield* readyClients(ctx, node);

@@ -37,10 +37,10 @@ interface Misdelivery {
 /** Finds a response that contains the unique word of another chat. */
 function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
-    const other = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
-    if (other === undefined) continue;
-    const evidence = [response.question.key, other.question.key];
-    return { response, intendedIdentity: other.client.identity.id, intendedNode: other.node, evidence };
+    const intendedChat = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
+    if (intendedChat === undefined) continue;
+    const evidence = [response.question.key, intendedChat.question.key];
+    return { response, intendedIdentity: intendedChat.client.identity.id, intendedNode: intendedChat.node, evidence };
   }
   return undefined;
 }
@@ -50,8 +50,9 @@ function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedC
   for (const response of responses) {
     const { servedBy, client, node, question: request } = response;
     if (servedBy === undefined || servedBy === client.model.id) continue;
-    const other = concurrentClients(ctx).find(({ model }) => model.id === servedBy);
-    if (other !== undefined) return { response, intendedIdentity: other.identity.id, intendedNode: node, evidence: [request.key] };
+    const intendedClient = concurrentClients(ctx).find(({ model }) => model.id === servedBy);
+    if (intendedClient !== undefined)
+      return { response, intendedIdentity: intendedClient.identity.id, intendedNode: node, evidence: [request.key] };
   }
   return undefined;
 }
@@ -60,12 +61,12 @@ function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedC
 const belongsToItsClient = ({ text, word, servedBy, client }: CompletedChat): boolean =>
   text.includes(word) || servedBy === client.model.id;
 
-const overlap = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
+const overlapInTime = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
 
 /** True if chats of 2 different clients were in flight at the same time. */
 const anyOverlap = (responses: readonly CompletedChat[]): boolean =>
   responses.some((chat) =>
-    responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlap(chat.observation, other.observation)),
+    responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlapInTime(chat.observation, other.observation)),
   );
 
 /** Looks for a client whose chat was skipped because the cluster file does not declare the user's role, and returns that chat's result. */
@@ -84,9 +85,9 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
 
 /** Evaluates each client's first marked chat from the existing responses. Returns the reason for the first failure, if there is one. */
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
-  const sent = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
+  const firstChats = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
   const results = yield* fromExistingResponses(ctx, (replayContext) =>
-    together(sent.map(({ question }) => attempt(sendAndJudgeChat(replayContext, question, {}, { status: 200 })))),
+    together(firstChats.map(({ question }) => attempt(sendAndJudgeChat(replayContext, question, {}, { status: 200 })))),
   );
   const evaluated = results.filter((result) => result.kind === 'value').map(({ value }) => value);
   return evaluated.find(({ status }) => status === 'fail')?.reason;
@@ -115,13 +116,13 @@ export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestR
     return fail('anothers-answer', reason, misdelivery.evidence, { ...data, identity, whose: intendedIdentity, asked: intendedNode });
   }
   const attributed = responses.filter(belongsToItsClient);
-  const attributedNames = identityIdsOf(attributed);
+  const attributedIds = identityIdsOf(attributed);
   // A response can be attributed to a client only if the model repeats the word or the response names its provider.
-  if (attributedNames.length < 2) {
-    const reason = `${attributedNames.length} of ${identityIds.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
+  if (attributedIds.length < 2) {
+    const reason = `${attributedIds.length} of ${identityIds.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
     return notApplicable('not-declared', reason, evidence, { because: 'no-echo' });
   }
   if (!anyOverlap(attributed))
     return unknown('inconclusive', `no two chats overlapped on ${node}`, evidence, { ...data, because: 'not-at-once' });
-  return pass(`${attributedNames.join(', ')} sent prompts to ${node} at once, and each got the response to its own`, evidence, data);
+  return pass(`${attributedIds.join(', ')} sent prompts to ${node} at once, and each got the response to its own`, evidence, data);
 }

@@ -21,7 +21,7 @@ export const globalRoutesOf = (ctx: CheckContext): readonly GlobalRoute[] =>
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];
   });
 
-/** Builds the SQL query for users with a rotation or autoselect of this id. Nodes are not asked, as they would cache the users' configuration. */
+/** Builds the SQL query for users with a rotation or autoselect of this id. Asking a node instead would make it cache the users' configuration. */
 export const tenantsRequest = (id: string): SqlRequest =>
   sqlRequest({
     title: `users with a rotation or autoselect ${id}`,

@@ -25,9 +25,9 @@ export function whyNoTenantCases(ctx: CheckContext): string | undefined {
   return globalRoutesOf(ctx).length === 0 ? `needs a route to a rotation or autoselect; ${declarationHint('routes')}` : undefined;
 }
 
-/** An allowance for the direct chats that test each provider of a route before the route itself is called. */
+/** The assumed maximum of direct chats that test the providers of a route before the route itself is called. */
 const MAX_PROVIDER_CHATS = 16;
-/** An allowance for the requests that are no chats, such as the query for tenants. */
+/** The assumed maximum of other requests, such as the query for tenants. */
 const MAX_READS = 8;
 
 /** Returns the maximum cost for one route. Each identity may send an original chat and a tenant's chat. */
@@ -36,7 +36,7 @@ export function tenantsCost(ctx: CheckContext): Cost {
   return { requests: MAX_READS + chats, completions: chats };
 }
 
-/** A chat over the global route. It puts the response into the cache that the tenant must not get. */
+/** A chat over the global route. Its response is cached, and the tenant must not get that response. */
 interface OriginalChat {
   readonly node: string;
   readonly identity: Identity;
@@ -47,9 +47,9 @@ interface OriginalChat {
 /** Returns the first chat over the global route that completes for an identity other than `excluded`. */
 function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, excluded: Identity): Judging<OriginalChat | undefined> {
   if (route.expect.streaming === true) return undefined;
-  const others = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== excluded.id);
+  const otherIdentities = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== excluded.id);
   for (const { id: node } of probedNodes(ctx.cluster)) {
-    for (const identity of others) {
+    for (const identity of otherIdentities) {
       const sent = yield* attempt(sendChat(ctx, toNode(node), { identity, model }));
       if (sent.kind !== 'value') continue;
       const completion = yield* sendForCompletion(sent.value);
@@ -60,8 +60,8 @@ function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, exclude
 }
 
 /**
- * Returns a chat in which the tenant sends the same prompt over its own route with the same id. In released versions such a route reaches
- * no provider, so the chat succeeds only if the cache leaks another user's response.
+ * Returns a chat in which the tenant sends the original prompt over the tenant's own route. In released AISBF versions such a route reaches
+ * no provider. The chat therefore succeeds only if the cache leaks another user's response.
  */
 function tenantChatRequest(
   ctx: CheckContext,

@@ -30,20 +30,20 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query for columns returned no rows', evidence, { because: 'foreign-answer' });
   const rows = outcome.answer.rows.filter(({ t: tableName }) => String(tableName).toLowerCase() === table);
-  const present = new Set(rows.map(({ c: columnName }) => String(columnName).toLowerCase()));
-  const gaps = yield* missingColumns(ctx, undefined);
-  // A table that the MySQL account may not read cannot be evaluated, and already has a result that says so.
-  const unreadable = gaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
+  const presentColumns = new Set(rows.map(({ c: columnName }) => String(columnName).toLowerCase()));
+  const schemaGaps = yield* missingColumns(ctx, undefined);
+  // A table is `hidden` if the MySQL account may not read it. `verdict` is the test result that says so.
+  const unreadable = schemaGaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
   if (unreadable !== undefined) return unreadable.verdict;
-  const missing = gaps?.columns[table] ?? [];
-  const fingerprint = digest([...present].toSorted());
+  const missing = schemaGaps?.columns[table] ?? [];
+  const fingerprint = digest([...presentColumns].toSorted());
   const { release, requiredColumns } = ctx.contract;
   if (missing.length === 0)
     return pass(`${table} has the ${requiredColumns[table]?.length ?? 0} columns that ${release} needs`, evidence, {
       table,
       fingerprint,
     });
-  const problem = present.size === 0 ? `there is no table ${table}` : `${table} lacks ${missing.join(', ')}`;
+  const problem = presentColumns.size === 0 ? `there is no table ${table}` : `${table} lacks ${missing.join(', ')}`;
   return fail('schema-incomplete', `${problem}, which ${release} needs`, evidence, { table, fingerprint, missing: { [table]: missing } });
 }
 

@@ -24,7 +24,8 @@ interface HealthProbe {
 
 /** Chooses the endpoint and tokens. If the health endpoint needs a global token and none is declared, `GET /` is used instead. */
 function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
-  // With this quirk a proxy serves the health endpoint whatever the state of the nodes, so the version endpoint is used instead.
+  // The `contract` describes the API of the cluster's AISBF release, with its known deviations (`quirks`).
+  // With `HEALTH_OPEN`, a proxy answers the health endpoint even for a dead node, so the version endpoint is used instead.
   const isServedByProxy = contract.quirks.has(HEALTH_OPEN);
   if (contract.endpoints.health.auth === 'open' && !isServedByProxy) return { endpoint: 'health', bearers: [asNobody] };
   const globals = globalIdentities(cluster);
@@ -45,8 +46,10 @@ function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeH
 }
 
 /**
- * Has 3 test cases for each node: its health endpoint responds, it accepts every new connection (`connections`), and it treats identical
- * requests alike throughout the run (`steady`).
+ * Tests each node in 3 test cases:
+ * - Its health endpoint responds.
+ * - It accepts every new connection (`connections`).
+ * - It treats identical requests alike throughout the run (`steady`).
  */
 export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   id: CHECK,

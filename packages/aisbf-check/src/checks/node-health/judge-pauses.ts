@@ -44,11 +44,14 @@ const roundRequests = (ctx: CheckContext, node: string, round: number): readonly
 /** Returns the requests that were sent to a node before the watching began. */
 type EarlierTraffic = (node: string) => readonly Exchange[];
 
-/** True if a request other than a chat was slow while the same path was fast at another time. This only raises a suspicion: a first request is often slow. */
+/**
+ * True if a path was slow at one time and fast at another. Chats are ignored.
+ * This only raises a suspicion, because the first request for a path is often slow.
+ */
 function seemsToPause(exchanges: readonly Exchange[]): boolean {
   const responses = exchanges.filter(({ request, http }) => http !== undefined && request.chat === undefined);
-  const quick = new Set(responses.filter(({ tookMs }) => tookMs < PAUSE_MS).map(({ request }) => request.path));
-  return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && quick.has(request.path));
+  const fastPaths = new Set(responses.filter(({ tookMs }) => tookMs < PAUSE_MS).map(({ request }) => request.path));
+  return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && fastPaths.has(request.path));
 }
 
 /**
@@ -65,7 +68,7 @@ function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (rea
     late,
     longestMs,
   } = pausesOf(suspect, controls.flat());
-  // If the controls are often nearly as late, chance decides which node crosses the threshold for a pause.
+  // The longest pause must clearly exceed the slow responses of the controls. Otherwise it may be ordinary jitter.
   const controlDurations = controls.flat().map(({ tookMs }) => tookMs);
   const exceedsJitter = longestMs >= 2 * quantile(controlDurations, 0.9);
   return { pauseCount, controlPauseCount, pausesMoreOften, late, longestMs, responseCount: suspect.length, exceedsJitter };
@@ -121,6 +124,7 @@ export function* judgePauses(
   const reason = `${node} was late ${pauseCount} times in ${responseCount} responses, by up to ${longestMs} ms; other nodes ${controlPauseCount} times`;
   const evidence = late.map(({ request }) => request.key);
   return fail('pauses', reason, evidence, {
+    // The field `lost` counts the pauses here. No request was lost.
     lost: pauseCount,
     of: responseCount,
     delay: 'pauses',

@@ -12,7 +12,7 @@ export type FailurePattern =
   /* Which of several worker processes behind one address accepts the connection. */
   | 'workers';
 
-/** How the workers behind one address differ: in their database, in their configuration files, or in that some of them fail. */
+/** How the workers behind one address differ: they use different databases or configuration files, or only some of them return errors. */
 export type DiffersIn = 'database' | 'configuration' | 'errors';
 
 /** The result codes and data of the `node-health` check. */
@@ -39,8 +39,9 @@ export interface NodeHealthKind {
     /** The largest response that arrived, and the smallest that did not, in bytes. */
     readonly arrivedBytes: number;
     readonly stalledBytes: number;
-    /** The fastest response time of this node and of the other nodes. For `pauses`, `ms` is the slowest response time. */
+    /** The fastest response time of this node. For the code `pauses`, it is the slowest response time. */
     readonly ms: number;
+    /** The fastest response time of the other nodes. */
     readonly othersMs: number;
     /** How often other nodes paused in the same period. */
     readonly elsewhere: number;

@@ -31,14 +31,14 @@ function chatsWaitedForSameDependency(exchanges: readonly Exchange[], otherNodes
   return lateChats.some((chat) => lateChats.some((other) => providerOf(other) !== providerOf(chat) && endTogether(chat, other)));
 }
 
-/** Returns a read that was late only on this node. If only chats were late, it returns a read that needs Redis, as chats do. */
+/** Returns a read request that was late only on this node. If only chats were late, returns a read that needs Redis, because chats need Redis too. */
 function findSuspectRead(exchanges: readonly Exchange[], otherNodesExchanges: readonly Exchange[]) {
   const lateRead = slowReadToRepeat(exchanges, otherNodesExchanges);
   if (lateRead !== undefined) return lateRead;
   return chatsWaitedForSameDependency(exchanges, otherNodesExchanges) ? cacheReadIn(exchanges) : undefined;
 }
 
-/** Tests whether a node is late on one kind of read that other nodes serve in time, as when its link to MySQL or Redis is slow. */
+/** Tests whether one kind of read request is late on this node and on time on the other nodes. A slow link to MySQL or Redis causes that. */
 export function* judgeLinks(
   ctx: CheckContext,
   node: string,

@@ -41,8 +41,8 @@ const mayHaveOutages = (exchanges: readonly Exchange[]): boolean =>
   exchanges.some(isDown) && exchanges.some(isServed) && !failsByRequestKind(exchanges, isDown);
 
 /**
- * True if more requests could clarify the node's behaviour: it was down, and outages are neither proven nor ruled out, or it has not come
- * back yet. A single reset connection is not enough.
+ * True if a node seemed down and more polls could add information. Either the outage is not yet proven or ruled out, or the node has not
+ * come back yet. A single failed connection needs no polls, unless it was refused.
  */
 export function needsMoreOutagePolls(exchanges: readonly Exchange[]): boolean {
   if (!mayHaveOutages(exchanges)) return false;
@@ -55,8 +55,8 @@ export function needsMoreOutagePolls(exchanges: readonly Exchange[]): boolean {
 }
 
 /**
- * Finds the periods in which a node was down. Returns undefined if there are none or if the failures look random: a flaky node loses some
- * connections among others that it serves, whereas a restarting node loses all of them for a while.
+ * Finds the periods in which a node was down. Returns undefined if there are none or if the failures look random.
+ * A restarting node loses all connections for a while. A flaky node loses single connections and keeps serving others.
  */
 export function outagesOf(exchanges: readonly Exchange[]): Outages | undefined {
   if (!mayHaveOutages(exchanges)) return undefined;

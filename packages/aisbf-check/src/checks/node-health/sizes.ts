@@ -22,7 +22,7 @@ export interface Stalled {
 /** These errors mean that the response stalled or that the connection ended midway. */
 const TRANSFER_FAILURES: readonly (string | undefined)[] = ['headers-timeout', 'body-timeout', 'reset', 'closed'];
 
-const isBroken = ({ lost, http }: Exchange): boolean => TRANSFER_FAILURES.includes(lost) || http?.incomplete === true;
+const isStalled = ({ lost, http }: Exchange): boolean => TRANSFER_FAILURES.includes(lost) || http?.incomplete === true;
 
 /** Returns a key that is equal for the same request on different nodes. It ignores chat prompts, which differ between nodes. */
 function requestKind({ method, path, bearer, chat, body }: HttpRequest): string {
@@ -45,7 +45,7 @@ export function responseSizesOf(traffic: Iterable<readonly Exchange[]>): Readonl
   return sizeByKind;
 }
 
-/** Adds a known minimum response size for a request, unless a size was measured for it. */
+/** Returns the sizes with `bytes` as the expected size for this request. A measured size takes precedence. */
 export const withMinimumSize = (
   sizeByKind: ReadonlyMap<string, number>,
   request: HttpRequest,
@@ -53,12 +53,12 @@ export const withMinimumSize = (
 ): ReadonlyMap<string, number> => new Map([[requestKind(request), bytes], ...sizeByKind]);
 
 /** True if size can explain the failures: no connection was refused, and at least half of the failed requests never succeeded. */
-function isExplainedBySize(exchanges: readonly Exchange[], broken: readonly Exchange[]): boolean {
+function isExplainedBySize(exchanges: readonly Exchange[], stalled: readonly Exchange[]): boolean {
   if (exchanges.some(({ lost }) => lost === 'refused')) return false;
   const completeExchanges = exchanges.filter((exchange) => completeBodyBytes(exchange) > 0);
   const arrivedKinds = new Set(completeExchanges.map(({ request }) => requestKind(request)));
-  const arrivedAtOtherTimes = broken.filter(({ request }) => arrivedKinds.has(requestKind(request)));
-  return arrivedAtOtherTimes.length <= broken.length / 2;
+  const arrivedAtOtherTimes = stalled.filter(({ request }) => arrivedKinds.has(requestKind(request)));
+  return arrivedAtOtherTimes.length <= stalled.length / 2;
 }
 
 /**
@@ -71,13 +71,13 @@ export function detectLostLargeResponses(
   sizeByKind: ReadonlyMap<string, number>,
   minStalled = MIN_STALLED_RESPONSES,
 ): Stalled | undefined {
-  const broken = exchanges.filter(isBroken);
-  const expectedSizes = broken.flatMap(({ request }) => sizeByKind.get(requestKind(request)) ?? []);
+  const stalled = exchanges.filter(isStalled);
+  const expectedSizes = stalled.flatMap(({ request }) => sizeByKind.get(requestKind(request)) ?? []);
   const arrivedBytes = Math.max(0, ...exchanges.map(completeBodyBytes));
   const stalledBytes = Math.min(...expectedSizes);
   if (expectedSizes.length < minStalled || arrivedBytes === 0) return undefined;
   // Size cannot be the cause if the body is shorter than the headers, or clearly shorter than a response that arrived.
   if (stalledBytes < HEADER_BYTES || stalledBytes <= arrivedBytes - HEADER_BYTES) return undefined;
-  if (!isExplainedBySize(exchanges, broken)) return undefined;
-  return { lost: broken, arrivedBytes, stalledBytes };
+  if (!isExplainedBySize(exchanges, stalled)) return undefined;
+  return { lost: stalled, arrivedBytes, stalledBytes };
 }

@@ -16,19 +16,21 @@ type Traffic = ReadonlyMap<string, readonly Exchange[]>;
 export const SPEED_REQUESTS = 2;
 
 /** Chats are excluded, because their duration depends on the provider. */
-const isTimed = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
+const hasComparableDuration = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
 
 /** Returns a failure if even the node's quickest response is slow compared with the other nodes. */
 function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode: Traffic): Result | undefined {
-  const responses = exchanges.filter(isTimed);
+  const responses = exchanges.filter(hasComparableDuration);
   const onNewConnections = responses.filter(({ request }) => request.fresh);
-  // This early exit avoids scanning the traffic of all other nodes for each node of a large cluster.
+  // One fast response on a new connection clears the node. Returning early avoids scanning the traffic of a large cluster for each node.
   if (onNewConnections.some(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
-  const others = [...trafficByNode].filter(([nodeId]) => nodeId !== node).flatMap(([, traffic]) => traffic.filter(isTimed));
+  const otherNodesResponses = [...trafficByNode]
+    .filter(([nodeId]) => nodeId !== node)
+    .flatMap(([, traffic]) => traffic.filter(hasComparableDuration));
   // First all reads are compared, and then only new connections, because connecting may be the only slow step.
   const reads = responses.filter(({ request }) => request.method === 'GET');
-  const othersOnNewConnections = others.filter(({ request }) => request.fresh);
-  const generalSlowness = detectConstantSlowness(reads, others);
+  const othersOnNewConnections = otherNodesResponses.filter(({ request }) => request.fresh);
+  const generalSlowness = detectConstantSlowness(reads, otherNodesResponses);
   const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
   const { quickest, of: responseCount, ms, othersMs } = slowness;

@@ -29,7 +29,7 @@ import { findWorkerDisagreement, hasErrors } from './workers.js';
 // The `steady` test case of the check `node-health`: a node must treat identical requests alike. Each `judge...` helper looks for one
 // failure pattern in the node's exchanges (requests with their outcomes), and returns a failed result or undefined.
 
-/** A node's worker processes are sampled with this many connections. A bad worker that takes 1 in 8 is then missed in 20% of runs. */
+/** A node's worker processes are sampled with this many connections. A bad worker that gets 1 in 8 connections is missed in 20% of runs. */
 export const WORKER_CONNECTIONS = 12;
 /** The number of further long responses that confirm a suspicion. */
 const LONG_RESPONSES = 2;
@@ -37,8 +37,8 @@ const LONG_RESPONSES = 2;
 type Result = TestResult<NodeHealthKind>;
 
 /**
- * Builds requests that make the node look up a user's token, on separate connections to reach different workers. They are sent after the
- * chats, because a node responds to them with 400, which rate limiters count.
+ * Builds requests that make the node look up a user's token. They use separate connections, to reach different workers.
+ * They are sent after the chats, because a node responds to them with 400, and rate limiters count such responses.
  */
 function tokenLookupRequests(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const [user] = userIdentities(ctx.cluster);
@@ -62,7 +62,7 @@ const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpReque
   Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
 
 /** Waits for all other checks and indexes their traffic. The cache key is constant, so the test cases of all nodes share the result. */
-const runTraffic = sharedAcrossCases(
+const trafficOfRun = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined) {
     const observations = [...(yield* afterAll()).all()];
@@ -75,7 +75,7 @@ const runTraffic = sharedAcrossCases(
     const allExchanges = [...byNode.values()].flat();
     const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
     const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
-    // A series holds the requests that passed one `site`: a component such as a node, or its link to a dependency.
+    // A series is a list of requests that share a `site`. The site is a component, such as a node, and optionally one of its dependencies.
     const series = hasFailures ? groupRequestsBySite(directToNodes, ctx.cluster) : [];
     const seriesWithFailures = series.filter(
       ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
@@ -95,7 +95,7 @@ function* judgeSizes(
   exchanges: readonly Exchange[],
 ): Judging<Result | undefined> {
   const paddedRequest = longRequest(ctx, node);
-  // The response repeats the padding, so its minimum size is known even if no node delivered it.
+  // The response repeats the request's padding, so the minimum size of the response is known even if no node delivered it.
   const sizes = paddedRequest === undefined ? measuredSizes : withMinimumSize(measuredSizes, paddedRequest, 2 * PADDING_BYTES);
   const minStalledForSuspicion = 1;
   const needsConfirmation =
@@ -182,8 +182,8 @@ const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probed
  */
 export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judging<Result> {
   yield* observeAll([...tokenLookupRequests(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
-  const roots = yield* together(connectionRequests(ctx, node).map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
-  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* runTraffic(
+  const rootPageAttempts = yield* together(connectionRequests(ctx, node).map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
+  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* trafficOfRun(
     ctx,
     undefined,
   );
@@ -195,7 +195,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     .filter((id) => id !== node && healthyNodes.has(id))
     .slice(0, MAX_PAUSE_CONTROLS);
   const failedSeries = seriesWithFailures.find(({ site: [component] }) => component.kind === 'node' && component.id === node);
-  // Nodes that block on a provider delay every request, so even minutes of watching would show nothing about this node.
+  // If several nodes froze while they waited for a provider, every request was delayed. Timings then say nothing about this node.
   const areTimingsMeaningful = !severalNodesStoodStill(observations);
   const doOtherNodesFail = [...failingNodes].some((id) => id !== node);
 
@@ -208,7 +208,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     if (healthyNodes.has(node) && areTimingsMeaningful) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
     return failure;
   }
-  /** Looks for one kind of read that is late. A read that failed is only repeated, to give the later diagnosis more samples. */
+  /** Looks for one kind of read request that is late. If reads failed instead, repeats them to give the later diagnosis more samples. */
   function* judgeSingleRead(): Judging<Result | undefined> {
     if (failedSeries !== undefined) {
       yield* repeatFailedRead(ctx, toNode(node), failedSeries.samples, allExchanges);
@@ -217,7 +217,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     if (!areTimingsMeaningful) return undefined;
     return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic);
   }
-  /** Repeats calls for the whole cluster, which also only gives the later diagnosis more samples. */
+  /** Repeats calls for the whole cluster, to give the later diagnosis more samples. It never returns a failure. */
   function* repeatClusterCalls(): Judging<undefined> {
     if (isFirstNode(ctx, node)) yield* repeatCalls(ctx, observations);
     return undefined;
@@ -236,7 +236,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
 
   const firstFailure = yield* findFirstFailure();
   if (firstFailure !== undefined) return firstFailure;
-  const successfulRoot = roots.find((root) => root.kind === 'value');
+  const successfulRoot = rootPageAttempts.find((root) => root.kind === 'value');
   if (successfulRoot === undefined || exchanges.some(({ lost }) => lost !== undefined)) {
     const reason = `the failed requests to ${node} do not correlate with time, size or concurrency`;
     return notApplicable('inconclusive', reason, [], { because: 'no-pattern' });

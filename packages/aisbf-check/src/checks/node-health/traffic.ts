@@ -27,8 +27,8 @@ export function exchangesByNodeOf(observations: Iterable<Observation>): Readonly
 const kindOf = ({ request: { method, path } }: Exchange): string => `${method} ${pathRoot(path)}`;
 
 /**
- * True if the failures depend on the kind of request rather than on time or load: no request of a failing kind ever succeeded, while other
- * kinds succeeded between the failures.
+ * True if the failures depend on the kind of request rather than on time or load. Two things must hold: the failing kinds never succeeded,
+ * and other kinds succeeded between the first and the last failure.
  */
 export function failsByRequestKind(exchanges: readonly Exchange[], fails: (exchange: Exchange) => boolean): boolean {
   const succeeds = (exchange: Exchange): boolean => exchange.http !== undefined && !fails(exchange);

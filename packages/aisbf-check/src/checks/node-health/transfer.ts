@@ -6,8 +6,8 @@ import { detectConstantSlowness } from '../../patterns/slowness.js';
 const MIN_LONG_RESPONSE_BYTES = 4000;
 
 /**
- * Returns how long the body of each long response took to arrive, as a time span. `detectConstantSlowness` compares spans that cover the same period.
- * A slow node gets to its long responses later than the other nodes, so every span is shifted to start at 0.
+ * Returns, for each long response, the time span in which its body arrived. Every span is shifted to start at 0, because
+ * `detectConstantSlowness` compares only spans of the same period, and a slow node sends its long responses later than the other nodes.
  */
 const transfersOf = (exchanges: readonly Exchange[]) =>
   exchanges.flatMap(({ request, http, fromMs, toMs }) => {
@@ -18,9 +18,9 @@ const transfersOf = (exchanges: readonly Exchange[]) =>
     return [{ bytes, fromMs: 0, toMs: bodyMs }];
   });
 
-/** Detects a link with low bandwidth: even the node's fastest long response transfers slowly, while those of another node do not. */
+/** Detects a link with low bandwidth: even the node's fastest long response transfers slowly, while another node transfers fast. */
 export function slowTransferOf(exchanges: readonly Exchange[], otherNodesTraffic: readonly (readonly Exchange[])[]) {
-  // A run has few long responses, so a single one is enough (`fewest`).
+  // `fewest` is the minimum number of samples. A run has few long responses, so 1 must be enough.
   const slow = detectConstantSlowness(transfersOf(exchanges), otherNodesTraffic.flatMap(transfersOf), { fewest: 1 });
   return slow && { ...slow, bytes: slow.quickest[0]?.bytes ?? 0 };
 }
