@@ -28,7 +28,15 @@ function runAt(nth) {
   }));
   return {
     file: `${nth}.ndjson`,
-    summary: { cluster: 'shop', at, exitCode: 0, isWhole: true, findings: nth % 10 < 3 ? [finding] : [], results },
+    summary: {
+      subject: { name: 'shop', addresses: [], scope: '' },
+      allowed: [],
+      at,
+      exitCode: 0,
+      isWhole: true,
+      findings: nth % 10 < 3 ? [finding] : [],
+      results,
+    },
   };
 }
 
@@ -49,7 +57,7 @@ try {
   const since = new Date(Date.now() - DAYS * 24 * HOUR_MS).toISOString();
   const answer = median(() => {
     const reading = new HistoryStore(join(folder, 'history.sqlite'));
-    const [cluster = ''] = reading.clusters();
+    const [{ id: cluster }] = reading.series();
     reading.runs(cluster, since);
     reading.failedCases(cluster, since);
     reading[Symbol.dispose]();
