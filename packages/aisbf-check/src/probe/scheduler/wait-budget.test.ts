@@ -9,6 +9,10 @@ import { WaitBudget } from './wait-budget.js';
 const TIMEOUT: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: 'timed out' };
 const read = get(node('n1'), '/');
 const chatOver = (provider: string): HttpRequest => chat(node('n1'), 'direct', [provider]);
+const repeatOver = (provider: string): HttpRequest => ({
+  ...chatOver(provider),
+  chat: { kind: 'direct', providers: [provider], confirms: 'first' },
+});
 
 /** A run on a simulated clock. `cpuShare` is the share of the time in which this process is not starved. */
 function simulatedRun({ observeMs = 10_000, cpuShare = 1 } = {}) {
@@ -46,12 +50,24 @@ describe('a sick cluster', () => {
     expect([read, chatOver('alpha'), chatOver('beta')].map(skips)).toEqual([true, true, false]);
   });
 
-  it('loses only the chats over a provider that was late, and keeps the repeat that confirms it', () => {
+  it.each([
+    ['twice in a row', [24_000, 24_000]],
+    ['by more than the whole budget', [50_000]],
+  ])('loses only the chats over a provider that was late %s, also through the balancer', (_, durationsMs) => {
     const { send, skips } = simulatedRun();
     send(chatOver('beta'), 100);
-    send(chatOver('alpha'), 50_000, undefined, true);
-    const repeat: HttpRequest = { ...chatOver('alpha'), chat: { kind: 'direct', providers: ['alpha'], confirms: 'first' } };
-    expect([chatOver('alpha'), repeat, chatOver('beta'), read].map(skips)).toEqual([true, false, false, false]);
+    for (const ms of durationsMs) send(chatOver('alpha'), ms, undefined, true);
+    const overAlpha = [chatOver('alpha'), repeatOver('alpha'), chat({ kind: 'balancer' }, 'direct', ['alpha'])];
+    const others = [chatOver('beta'), chat(node('n2'), 'direct', ['alpha']), chat({ kind: 'balancer' }, 'direct', ['beta']), read];
+    expect(overAlpha.map(skips)).toEqual([true, true, true]);
+    expect(others.filter(skips)).toEqual([]);
+  });
+
+  it('still gets the repeat of a single late chat', () => {
+    const { send, skips } = simulatedRun();
+    send(read, 50_000, TIMEOUT);
+    send(chatOver('alpha'), 5000, undefined, true);
+    expect([chatOver('alpha'), repeatOver('alpha')].map(skips)).toEqual([true, false]);
   });
 
   it('gets no more reads of a store that hangs', () => {
@@ -78,6 +94,15 @@ describe('nothing is skipped', () => {
     budget.chatStarted();
     send(read, 50_000);
     expect([read, chatOver('alpha')].filter(skips)).toEqual([]);
+  });
+
+  it('for a provider that is late now and then, however long the run is', () => {
+    const { send, skips } = simulatedRun();
+    for (let count = 0; count < 100; count++) {
+      send(chatOver('alpha'), 5000, undefined, true);
+      send(repeatOver('alpha'), 1000);
+    }
+    expect(skips(chatOver('alpha'))).toBe(false);
   });
 
   it('for a long burst in which responses are slow but keep arriving', () => {

@@ -14,6 +14,8 @@ const MIN_RUN_MS = 45_000;
 /** A run may observe the cluster for a set period. Nothing is skipped until this long after that period. */
 const MIN_MS_BEYOND_OBSERVATION = 35_000;
 
+const BALANCER = destinationName({ kind: 'balancer' });
+
 type Request = HttpRequest | ReadRequest;
 
 function targetOf(request: Request): string {
@@ -25,23 +27,28 @@ function targetOf(request: Request): string {
  * Returns the provider links that a chat may use. A link is one provider as reached from one target, such as `openai on node-1`.
  * If the providers behind a route are unknown, the route itself counts as a single link for the whole cluster.
  */
-function providerLinksOf(request: Request): readonly string[] {
+function providerLinksOf(request: Request, target = targetOf(request)): readonly string[] {
   if (request.kind !== 'http' || request.chat === undefined) return [];
   const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
   if (routeWithUnknownProviders !== undefined) return [routeWithUnknownProviders];
-  return providers.map((provider) => `${provider} on ${targetOf(request)}`);
+  return providers.map((provider) => `${provider} on ${target}`);
 }
 
 /**
  * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
  * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
- * the targets and providers that stalled get no further probes. Healthy targets, user-written tests, writes and clean-up are not affected.
+ * unhealthy targets and providers get no further probes. Healthy targets, user-written tests, writes and clean-up are not affected.
  */
 export class WaitBudget {
-  /** What has stalled. For a chat this is the provider link and not the node, because a hanging provider leaves the node worth probing. */
-  readonly #stalled = new Set<string>();
+  /**
+   * Maps each unhealthy target or provider link to the name of what stalled. A stalled chat marks only its links, because the node may still
+   * be worth probing.
+   */
+  readonly #unhealthy = new Map<string, string>();
   /** The provider links over which at least 1 chat has ended. */
   readonly #triedLinks = new Set<string>();
+  /** The provider links whose latest chat stalled. */
+  readonly #linksThatJustStalled = new Set<string>();
   readonly #minRunMs: number;
   #stalledMs = 0;
   /** Concurrent stalls count once, so time before this moment is not counted again. */
@@ -77,16 +84,33 @@ export class WaitBudget {
     const links = providerLinksOf(request);
     for (const link of links) this.#triedLinks.add(link);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
-    if (stallStartMs === undefined) return;
-    for (const name of links.length > 0 ? links : [targetOf(request)]) this.#stalled.add(name);
+    if (stallStartMs === undefined) {
+      for (const link of links) this.#linksThatJustStalled.delete(link);
+      return;
+    }
     this.#stalledMs += this.clock.unstarvedMsSince(Math.max(stallStartMs, this.#countedUntilMs));
     this.#countedUntilMs = nowMs;
+    if (links.length > 0) this.#recordStalledChat(request, outcome, sentMs);
+    else this.#unhealthy.set(targetOf(request), targetOf(request));
   }
 
-  /** Returns a skipped outcome if the budget is used up and the request would go to something that has stalled. */
+  /** A healthy provider is late now and then, so one late chat does not make its link unhealthy. */
+  #recordStalledChat(request: Request, outcome: Outcome, sentMs: number): void {
+    const links = providerLinksOf(request);
+    const hasTimedOut = outcome.kind === 'unanswered';
+    const tookWholeBudget = this.clock.unstarvedMsSince(sentMs) >= MAX_STALLED_MS;
+    const isSecondInRow = links.every((link) => this.#linksThatJustStalled.has(link));
+    for (const link of links) this.#linksThatJustStalled.add(link);
+    if (!hasTimedOut && !tookWholeBudget && !isSecondInRow) return;
+    // The balancer may choose the same node, so its links to these providers are avoided too.
+    for (const link of providerLinksOf(request, BALANCER)) this.#unhealthy.set(link, `a chat over ${links.join(' and ')}`);
+    for (const link of links) this.#unhealthy.set(link, link);
+  }
+
+  /** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
   skipIfUsedUp(request: Request): Outcome | undefined {
     if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
-    const stalledName = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
+    const [stalledName] = [targetOf(request), ...providerLinksOf(request)].flatMap((name) => this.#unhealthy.get(name) ?? []);
     if (stalledName === undefined) return undefined;
     // The stalls have exceeded their limit, but a young run skips nothing. Time in which this machine was starved does not add to its age.
     this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
@@ -102,9 +126,11 @@ export class WaitBudget {
     if (isStepOfUserTest) return false;
     // Apart from chats, only reads may be skipped. Writes and clean-up are always sent.
     if (request.kind !== 'http' || request.chat === undefined) return request.effect === 'read';
-    // The first chat over each link, and the repeat of a late chat, are always sent. They show whether a provider is the cause.
+    const links = providerLinksOf(request);
+    if (links.some((link) => this.#unhealthy.has(link))) return true;
+    // The first chat over each link, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause.
     const isRepeat = request.chat.confirms !== undefined;
-    return !isRepeat && providerLinksOf(request).every((link) => this.#triedLinks.has(link));
+    return !isRepeat && links.every((link) => this.#triedLinks.has(link));
   }
 
   /** Returns when the request began to stall the run, or undefined if it did not. */
