@@ -9,9 +9,10 @@ import { nodeExchanges } from './traffic.js';
 
 // Polls a node with `GET /` to find out whether it goes down and comes back.
 
-/** A node is polled up to 40 times, 250 ms apart (10 s). If `limits.observeMs` is longer, the long interval is used to cover that time. */
+/** The limit of polls for a node is at least this high. At the short interval, 40 polls take 10 s. */
 const MIN_POLL_LIMIT = 40;
 const SHORT_INTERVAL_MS = 250;
+/** This interval is used if the observation period (`limits.observeMs`) is longer than those 10 s. */
 const LONG_INTERVAL_MS = 1000;
 
 /** Returns all polls that a node may get. `watchNode` sends only as many as it needs. */
@@ -27,17 +28,18 @@ export function watchRequests(ctx: CheckContext, node: string): readonly HttpReq
 
 /** True if the node has responded to every request so far, but the observation period (`limits.observeMs`) is not over yet. */
 function needsLongerObservation(ctx: CheckContext, exchanges: readonly Exchange[]): boolean {
-  // A run that may not spend tokens is meant to be quick, so it is never extended.
+  // Only a run with the permission to spend tokens (`spends`) is extended. Other runs are meant to be quick.
   if (!isEffectAllowed(ctx, 'spends')) return false;
+  // `toMs` is the end of a request, counted from the start of the run.
   const observedMs = exchanges.at(-1)?.toMs ?? 0;
   return observedMs < ctx.cluster.limits.observeMs && exchanges.every(({ http }) => http !== undefined);
 }
 
-/** Polls a node until its outages are understood and the observation period is over. Returns the earlier and the new requests. */
+/** Polls a node until its outages are understood and the observation period is over. Returns `earlierExchanges` plus the new polls. */
 export function* watchNode(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<readonly Exchange[]> {
   let exchanges = earlierExchanges;
   for (const request of watchRequests(ctx, node)) {
-    // A node is "unsettled" if it was down, and it is not back yet or the pattern of its failures is still unclear.
+    // More outage polls are needed if the node was down and is not back yet, or if the pattern of its failures is still unclear.
     const shouldPoll = needsMoreOutagePolls(exchanges) || needsLongerObservation(ctx, exchanges);
     if (!shouldPoll) break;
     const observation = yield* observe(request);

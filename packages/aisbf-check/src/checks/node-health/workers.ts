@@ -33,7 +33,10 @@ const isJson = (http: HttpResponse): boolean => responseView(http).json !== unde
 
 const senderOf = ({ request: { bearer } }: Exchange): string | undefined => (bearer.kind === 'identity' ? bearer.id : undefined);
 
-/** Marks the responses that reject a declared token as unknown. Tokens that are always unknown are ignored, because no worker differs there. */
+/**
+ * Marks the responses that reject a declared token as unknown. A token that is rejected every time is left out, because all workers agree
+ * about that token.
+ */
 function markUnknownTokens(ctx: CheckContext, exchanges: readonly Exchange[], kind: 'user' | 'global'): readonly MarkedExchange[] {
   const marked = exchanges.flatMap((exchange): readonly MarkedExchange[] => {
     const { request, http } = exchange;
@@ -77,7 +80,7 @@ export const hasErrors = (exchanges: readonly Exchange[]): boolean => markServer
 
 /**
  * Detects worker processes behind one node address that behave differently, so that identical requests get alternating responses.
- * Errors count only if no other node has them, because errors on several nodes point to a shared dependency.
+ * Server errors are ignored if `doOtherNodesFail`, because errors on several nodes point to a shared dependency.
  */
 export function findWorkerDisagreement(
   ctx: CheckContext,

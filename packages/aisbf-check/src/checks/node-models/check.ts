@@ -29,7 +29,7 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
   needs: () => [[]], // The check only reads, so it needs no permission.
   // There is one test case for each node and listing, with the listing as its `part`.
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => LISTINGS.map((part) => ({ check: CHECK, node: id, part }))),
-  // The cost is counted once for each listing: every node gets the listing request, and a request for each global token to find a valid one.
+  // The test cases of one listing share their cost. Every node gets 1 request for the listing, and 1 for each global token to find a valid token.
   sharesCost: ({ part }) => part,
   worstCase: (_testCase, ctx) => ({
     requests: (1 + globalIdentities(ctx.cluster).length) * probedNodes(ctx.cluster).length,
@@ -39,8 +39,8 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
     const listing = LISTINGS.find((id) => id === part);
     if (listing === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { value, evidence } = yield* nodeEndpoint(ctx, node, listing);
-    const models = ctx.contract.modelIdsOf(value).length;
-    if (models === 0) return fail('empty', `${node} lists no model at all`, evidence, { item: listing });
-    return pass(`${node} lists ${models} models`, evidence, { models });
+    const modelCount = ctx.contract.modelIdsOf(value).length;
+    if (modelCount === 0) return fail('empty', `${node} lists no model at all`, evidence, { item: listing });
+    return pass(`${node} lists ${modelCount} models`, evidence, { models: modelCount });
   },
 });

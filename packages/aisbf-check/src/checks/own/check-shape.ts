@@ -19,14 +19,14 @@ const checkSchema = z.looseObject({
   judge: callable,
 });
 
-/** True if an exported value is meant to be a check, even if it lacks a field. Shared data and defaults do not count. */
+/** True if an exported value is meant to be a check, even if it lacks a field. Other exported objects, such as shared settings, do not count. */
 export function looksLikeCheck(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
   // `cells` lists the test cases of a check, and `judge` evaluates one.
   const listsCases = 'cells' in value && typeof value.cells === 'function';
   const hasJudge = 'judge' in value;
   if ('id' in value) return hasJudge || listsCases;
-  // Without an id, it takes more to tell a check from other data.
+  // An object without an id must have a title and both functions, so that other data is not mistaken for a check.
   return 'title' in value && hasJudge && listsCases;
 }
 

@@ -9,7 +9,7 @@ import { describeInvalidFields, isCheck, looksLikeCheck } from './check-shape.js
 import { OwnCheckError } from './own-check-error.js';
 import { isHelper, sourceOf } from './source-problems.js';
 
-/** Custom checks live in this folder next to the cluster file. */
+/** The user's own checks ("custom checks") live in this folder next to the cluster file. */
 const FOLDER = 'checks';
 const SOURCE_FILE = /\.(ts|mts|js|mjs)$/i;
 const TEST_OR_DECLARATION_FILE = /\.(test|spec|d)\.[a-z]+$/i;
@@ -42,13 +42,14 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
     const module: unknown = await jiti.import(resolve(file));
     return typeof module === 'object' && module !== null ? Object.values(module).flatMap((value: unknown) => value) : [];
   } catch (cause) {
-    const why = (cause instanceof Error ? cause.message : String(cause)).trim().replace(/\.$/, '');
-    throw new OwnCheckError(file, why, 'correct the file', cause);
+    const message = cause instanceof Error ? cause.message : String(cause);
+    const withoutFinalPeriod = message.trim().replace(/\.$/, '');
+    throw new OwnCheckError(file, withoutFinalPeriod, 'correct the file', cause);
   }
 }
 
 /** Sets the check's id on all of its test cases (`cells`), so that they are never evaluated by another check. */
-const withOwnCaseIds = (check: Check): Check => ({
+const withCheckIdOnCases = (check: Check): Check => ({
   ...check,
   cells: (ctx) => check.cells(ctx).map((testCase) => ({ ...testCase, check: check.id })),
 });
@@ -63,7 +64,7 @@ async function checksIn(file: string): Promise<readonly Check[]> {
   if (candidates.length === 0 && !isHelper(source))
     throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
   return candidates.map((value) => {
-    if (isCheck(value)) return withOwnCaseIds(toCurrentCheck(value));
+    if (isCheck(value)) return withCheckIdOnCases(toCurrentCheck(value));
     const checkName = 'id' in value ? `the check ${String(value.id)}` : 'a check';
     throw new OwnCheckError(file, `${checkName} has a bad field (${describeInvalidFields(value)})`, 'see aisbf-check explain own-checks');
   });
@@ -81,7 +82,7 @@ export async function loadBuiltInAndOwnChecks(clusterFile: string): Promise<read
  * @throws {OwnCheckError} if a file cannot be loaded, exports no check, or uses an id that is taken
  */
 export async function loadOwnChecks(clusterFile: string): Promise<readonly Check[]> {
-  // Users could name a check `specs` before this tool had one of that name, and such a check must keep working.
+  // The id `specs` is not reserved. Earlier releases had no built-in check with that id, so a user's check may already use it.
   const ownerById = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
   const custom: Check[] = [];
   for (const file of await filesIn(join(dirname(clusterFile), FOLDER))) {

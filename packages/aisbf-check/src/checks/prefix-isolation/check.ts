@@ -28,6 +28,12 @@ const probedNeighbours = ({ cluster }: CheckContext): readonly Neighbour[] => cl
 const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefined =>
   part === 'declared' || part === 'strays' ? undefined : probedNeighbours(ctx).find(({ name }) => name === part);
 
+const listTestCases = (ctx: CheckContext): readonly TestCase[] => [
+  ...(ctx.cluster.neighbours.some(hasPrefixes) ? [{ check: CHECK, part: 'declared' }] : []),
+  { check: CHECK, part: 'strays' },
+  ...probedNeighbours(ctx).map(({ name }) => ({ check: CHECK, part: name })),
+];
+
 function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
   const { redis } = ctx.cluster;
   if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
@@ -36,8 +42,10 @@ function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | und
 }
 
 /**
- * Tests that environments sharing one Redis (this cluster and its declared neighbours) keep their keys apart: the declared prefixes do not
- * overlap (`declared`), no node key has an undeclared prefix (`strays`), and no neighbour writes under this cluster's prefix.
+ * Tests that environments sharing one Redis (this cluster and its declared neighbours) keep their keys apart. The test cases are:
+ * - `declared`: the prefixes in the cluster file do not overlap.
+ * - `strays`: no key that a node wrote has an undeclared prefix.
+ * - one for each neighbour: the neighbour does not write under this cluster's prefix.
  */
 export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   id: CHECK,
@@ -48,12 +56,7 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
   // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
   needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
-  // These are the test cases.
-  cells: (ctx) => [
-    ...(ctx.cluster.neighbours.some(hasPrefixes) ? [{ check: CHECK, part: 'declared' }] : []),
-    { check: CHECK, part: 'strays' },
-    ...probedNeighbours(ctx).map(({ name }) => ({ check: CHECK, part: name })),
-  ],
+  cells: listTestCases,
   worstCase(testCase, ctx) {
     if (testCase.part === 'strays') {
       const { requests, completions } = strayReaderCost(ctx);
@@ -64,16 +67,17 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
     const neighbour = neighbourOf(ctx, testCase);
     if (neighbour === undefined || !isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
-    const isDirect = model?.kind === 'provider' || model?.kind === 'user-provider';
-    const memberChats = isDirect ? 0 : MAX_MEMBERS;
+    const isSingleProvider = model?.kind === 'provider' || model?.kind === 'user-provider';
+    const memberChats = isSingleProvider ? 0 : MAX_MEMBERS;
     return { requests: MAX_NEIGHBOUR_REQUESTS + memberChats, completions: 1 + memberChats };
   },
   *judge(testCase, ctx) {
     if (testCase.part === 'declared') return judgeDeclaredPrefixes(ctx);
     if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
     const neighbour = neighbourOf(ctx, testCase);
-    const judged = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
-    const result: TestResult<PrefixIsolationKind> = judged.kind === 'value' ? judged.value : judged.verdict;
+    // If the test case ends early, `attempt` returns the result as `verdict`.
+    const outcome = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
+    const result: TestResult<PrefixIsolationKind> = outcome.kind === 'value' ? outcome.value : outcome.verdict;
     // The factors tell the diagnosis which environment the result is about.
     return neighbour === undefined ? result : { ...result, factors: { environment: neighbour.name } };
   },

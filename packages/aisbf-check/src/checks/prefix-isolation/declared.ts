@@ -17,7 +17,7 @@ interface Overlap {
   readonly environment: string;
 }
 
-/** Returns the pairs of Redis prefixes, ours and a neighbour's, where one starts with the other. Within one environment that is allowed. */
+/** Returns each pair of our prefix and a neighbour's prefix in which one starts with the other. Overlaps within one environment are allowed. */
 function findOverlaps(ctx: CheckContext): readonly Overlap[] {
   const ourPrefixes = ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis);
   return ctx.cluster.neighbours.flatMap((neighbour) =>

@@ -35,18 +35,21 @@ function* scanCachePrefixes(): Judging<readonly string[] | undefined> {
   return uniq(scan.keys.map((key) => key.slice(0, key.indexOf(PROVIDER_DISABLED_KEY_PREFIX))));
 }
 
-/** Returns the undeclared prefixes in use, but only if there are more of them than the declared environments could account for. */
-function undeclaredAmong({ cluster: { neighbours } }: CheckContext, redis: RedisTarget, inUse: readonly string[]): readonly string[] {
+/**
+ * Returns the prefixes in use that the cluster file does not declare. Returns none if the declared environments could own them all. For
+ * example, a neighbour without a declared cache prefix explains 1 undeclared prefix.
+ */
+function unexplainedPrefixes({ cluster: { neighbours } }: CheckContext, redis: RedisTarget, inUse: readonly string[]): readonly string[] {
   const declared = [redis, ...neighbours].flatMap(({ cachePrefix, responsePrefix }) => [cachePrefix, responsePrefix]);
   const undeclared = inUse.filter((prefix) => !declared.includes(prefix));
   const neighboursWithoutPrefix = neighbours.filter(({ cachePrefix }) => cachePrefix === undefined).length;
   // If our declared prefix is not in use, one of the undeclared prefixes may be the real prefix of our own nodes.
-  const possiblyOurs = inUse.includes(redis.cachePrefix) ? 0 : 1;
-  return undeclared.length > neighboursWithoutPrefix + possiblyOurs ? undeclared : [];
+  const possiblyOursCount = inUse.includes(redis.cachePrefix) ? 0 : 1;
+  return undeclared.length > neighboursWithoutPrefix + possiblyOursCount ? undeclared : [];
 }
 
-/** Returns the first 2 key segments of the cached responses that are under no declared response prefix. */
-function* otherResponsePrefixes({ cluster: { neighbours } }: CheckContext, redis: RedisTarget): Judging<readonly string[]> {
+/** Returns the undeclared prefixes of cached responses. The exact prefix is unknown, so the first 2 segments of the key stand in for it. */
+function* scanUndeclaredResponsePrefixes({ cluster: { neighbours } }: CheckContext, redis: RedisTarget): Judging<readonly string[]> {
   const prefixes = [redis, ...neighbours]
     .map(({ responsePrefix }) => responsePrefix)
     .filter((prefix) => prefix !== undefined)
@@ -55,29 +58,29 @@ function* otherResponsePrefixes({ cluster: { neighbours } }: CheckContext, redis
   return Object.keys(keyCounts?.counts ?? {}).filter((prefix) => !prefixes.includes(prefix));
 }
 
-/** True if a response prefix probably belongs to the environment, because it and the cache prefix start alike. */
+/** True if a response prefix probably belongs to the environment: it starts with the environment's cache prefix, or the reverse. */
 const resembles = ({ cachePrefix }: Environment, responsePrefix: string): boolean =>
   cachePrefix !== undefined && (cachePrefix.startsWith(responsePrefix) || responsePrefix.startsWith(cachePrefix));
 
 /**
- * Finds other environments in this Redis that may also cache responses under the default prefix, because neither the cluster file nor the
- * key names show another response prefix for them.
+ * Finds other environments in this Redis that may also cache responses under the default prefix. An environment is such a "sharer" if
+ * neither the cluster file nor the key names show a response prefix of its own.
  *
- * @param sweptPrefixes the prefixes found by the scan of all keys; they are the fallback if the exact cache prefixes cannot be read
+ * @param fallbackPrefixes the prefixes from the scan of all keys, which are used if the exact cache prefixes cannot be read
  */
-export function* findPossibleSharers(ctx: CheckContext, sweptPrefixes: readonly string[]): Judging<Partial<Sharers>> {
+export function* findPossibleSharers(ctx: CheckContext, fallbackPrefixes: readonly string[]): Judging<Partial<Sharers>> {
   const redis = redisWithDefaultPrefix(ctx);
   if (redis === undefined) return {};
-  const inUse = (yield* scanCachePrefixes()) ?? sweptPrefixes;
+  const inUse = (yield* scanCachePrefixes()) ?? fallbackPrefixes;
   const candidates: readonly Environment[] = [
     ...ctx.cluster.neighbours.filter(({ responsePrefix }) => responsePrefix === undefined),
-    ...undeclaredAmong(ctx, redis, inUse).map((cachePrefix) => ({ cachePrefix })),
+    ...unexplainedPrefixes(ctx, redis, inUse).map((cachePrefix) => ({ cachePrefix })),
   ];
   if (candidates.length === 0) return {};
-  const responsePrefixes = yield* otherResponsePrefixes(ctx, redis);
+  const responsePrefixes = yield* scanUndeclaredResponsePrefixes(ctx, redis);
   const sharers = candidates.filter((environment) => !responsePrefixes.some((prefix) => resembles(environment, prefix)));
   const unassignedPrefixes = responsePrefixes.filter((prefix) => !candidates.some((environment) => resembles(environment, prefix)));
-  // A response prefix need not resemble the cache prefix. If there are enough unassigned prefixes, every remaining environment may have one.
+  // A response prefix need not resemble the cache prefix. So each suspected sharer may own one of the unassigned prefixes, if there are enough.
   if (sharers.length <= unassignedPrefixes.length) return {};
   const undeclaredSharers = sharers.filter(({ name }) => name === undefined);
   return {

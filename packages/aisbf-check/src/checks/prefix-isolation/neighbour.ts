@@ -33,8 +33,10 @@ interface SentChat extends CachedChat {
 /** Returns the provider endpoint that is part of the cache key, or '' if only the neighbour's database has it. */
 function* neighbourEndpoint(ctx: CheckContext, to: Destination, { model }: Chat): Judging<string> {
   if (model.kind !== 'provider') return '';
-  const endpoint = yield* attempt(providerEndpoint(ctx, to, model.id));
-  return endpoint.kind === 'value' ? endpoint.value.value : '';
+  const lookup = yield* attempt(providerEndpoint(ctx, to, model.id));
+  if (lookup.kind === 'ended') return '';
+  const { value: endpoint } = lookup.value;
+  return endpoint;
 }
 
 /** Sends a chat through the neighbour and looks for its cached response in our Redis. Ends the test case if it cannot be sent. */
@@ -47,7 +49,7 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
   const unprefixedKey = cacheKeyOf(ctx, { to, ...chat }, endpoint);
   const theirPrefix = responsePrefix === redis.responsePrefix ? undefined : responsePrefix;
   const ourKey = redis.responsePrefix + unprefixedKey;
-  // In a healthy setup their key appears immediately, so it is awaited first and our key is read only once. Our key always comes last.
+  // A healthy neighbour writes under its own prefix, so the probe waits for that key and then reads our key once. Our key is always last.
   const lookups =
     theirPrefix === undefined
       ? [{ key: ourKey, until: { kind: 'key-exists' as const } }]
@@ -60,7 +62,7 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
 }
 
 /** Scans Redis for the response after it was found under neither of the expected keys. */
-function* judgeElsewhere(
+function* judgeByScanningRedis(
   redis: RedisTarget,
   neighbour: Neighbour,
   { unprefixedKey, bracket, chat }: SentChat,
@@ -107,25 +109,28 @@ const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolat
 /** Tests that a neighbour (another environment on the same Redis) does not cache its responses under this cluster's prefix. */
 export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
   const { name: environment } = neighbour;
-  const tried = yield* attempt(chatThrough(ctx, redis, neighbour));
-  if (tried.kind === 'ended') return asNeighbourProblem(environment, tried.verdict);
-  const sent = tried.value;
-  const unanswered = withoutResponse(sent.bracket, sent.outcome);
-  if (unanswered !== undefined) return unanswered;
+  const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
+  if (chatAttempt.kind === 'ended') return asNeighbourProblem(environment, chatAttempt.verdict);
+  const sent = chatAttempt.value;
+  const noResponseResult = withoutResponse(sent.bracket, sent.outcome);
+  if (noResponseResult !== undefined) return noResponseResult;
+  // The chat was already sent above. The runner never sends a request twice, so this call only judges the response.
   const chatOutcome = yield* sendAndJudgeChat(ctx, sent.chat);
   if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
   const evidence = [sent.bracket.key, sent.chat.key];
+  // `after` lists the Redis lookups that followed the chat.
   const ourEntryIndex = sent.bracket.after.length - 1;
   const ourTtl = ttlOf(sent, ourEntryIndex);
   if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
   const { responsePrefix: prefix } = redis;
   if (ourTtl !== TTL_KEY_MISSING)
     return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
-  const theirTtl = sent.theirPrefix === undefined ? undefined : ttlOf(sent);
+  const theirEntryIndex = 0;
+  const theirTtl = sent.theirPrefix === undefined ? undefined : ttlOf(sent, theirEntryIndex);
   if (theirTtl !== undefined && theirTtl !== TTL_KEY_MISSING)
     return pass(`${environment} writes its responses under its own prefix`, evidence, {
       environment,
       prefix: neighbour.responsePrefix ?? '',
     });
-  return yield* judgeElsewhere(redis, neighbour, sent);
+  return yield* judgeByScanningRedis(redis, neighbour, sent);
 }

@@ -4,11 +4,14 @@ import { attempt, type Judging } from '../core/judging.js';
 import { redisRequest } from '../probes/redis.js';
 import { queryRedis } from '../scenarios/redis.js';
 
-/** Below its cache prefix, a node keeps this key for each provider and reads it for every chat (see docs/internals/aisbf 5.2). */
+/**
+ * A node keeps an on/off switch for each provider in Redis, and reads it for every chat. The key is the node's cache prefix, then this text,
+ * then the provider's id (see docs/internals/aisbf 5.2).
+ */
 export const PROVIDER_DISABLED_KEY_PREFIX = 'aisbf:provider_manual_disabled:global:';
 
 /**
- * Sends a Redis command that the result of the test case does not depend on. Returns undefined if Redis did not respond.
+ * Sends an optional Redis command: a failure does not end the test case. Returns undefined if Redis did not respond.
  * @param label distinguishes repetitions of a command, which would otherwise be sent only once
  */
 export function* readOptionally(command: RedisRequest['op'], label?: string): Judging<RedisResponse | undefined> {

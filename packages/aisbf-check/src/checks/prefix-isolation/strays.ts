@@ -22,12 +22,12 @@ const NODE_KEY_PATTERN = String.raw`aisbf:|endpoint:.*\|model:|provider_models:|
 
 /** Builds the scan that counts the nodes' keys by prefix, before or after the chats of the run. */
 function countKeysRequest(ctx: CheckContext, when: 'before' | 'after'): RedisRequest {
-  // Earlier versions sent the command without `like`. It still identifies the probe, so that stored records match.
+  // The probe's id is derived from the command of earlier versions, which had no `like`. That way, stored records of old runs still match.
   const originalCommand = { name: 'count-by-prefix', prefixes: declaredPrefixes(ctx) } as const;
   return redisRequest({ ...originalCommand, like: NODE_KEY_PATTERN }, when, originalCommand);
 }
 
-/** True if a chat of this run got a response. Nodes write their keys only then. */
+/** True if a chat of this run got a response. Nodes write their keys only when they serve a chat. */
 function hasChatted(responses: Responses): boolean {
   for (const { question: request, outcome } of responses.all()) {
     if (request.kind === 'http' && request.chat !== undefined && outcome.kind === 'answered') return true;
@@ -35,13 +35,14 @@ function hasChatted(responses: Responses): boolean {
   return false;
 }
 
-/** Returns the default prefix of the AISBF release that an undeclared prefix starts with, unless that default is declared. */
+/** Returns the AISBF default prefix that a stray prefix starts with. A default that the cluster file declares does not count. */
 function matchingDefaultPrefix(ctx: CheckContext, strayPrefix: string): string | undefined {
   const { defaultResponsePrefix, defaultCachePrefix } = ctx.contract;
   const declared = declaredPrefixes(ctx);
-  const isUnder = (prefix: string): boolean => `${strayPrefix.replace(/:$/, '')}:`.startsWith(prefix);
+  const strayWithColon = strayPrefix.endsWith(':') ? strayPrefix : `${strayPrefix}:`;
+  const isUnder = (prefix: string): boolean => strayWithColon.startsWith(prefix);
   if (!declared.includes(defaultResponsePrefix) && isUnder(defaultResponsePrefix)) return defaultResponsePrefix;
-  // Nodes write the cache prefix followed by `aisbf:`, which is also the default. So only a doubled prefix shows that the default is in use.
+  // A node's keys start with its cache prefix and then `aisbf:`. The default cache prefix is `aisbf:` too, so it shows as `aisbf:aisbf:`.
   if (!declared.includes(defaultCachePrefix) && isUnder(defaultCachePrefix + defaultCachePrefix)) return defaultCachePrefix;
   return undefined;
 }

@@ -11,8 +11,8 @@ import { protectedPathRound, sendingOrderOf } from './rounds.js';
 const CHECK = 'private-responses';
 
 /**
- * Tests that the balancer does not give one client's response to another, either from a cache (part `kept`) or by mixing up concurrent
- * requests (`concurrent`). It requests protected paths as their owner and as clients that the nodes reject.
+ * Tests that the balancer does not give one client's response to another client. It requests each protected path as the client that may read
+ * the path, and as clients that the nodes reject.
  */
 export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   id: CHECK,
@@ -27,7 +27,7 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
   needs: () => [[]], // The check only reads, so it needs no permission.
-  // These are the 2 test cases.
+  // There are 2 test cases through the balancer: `kept` finds responses kept in a cache, and `concurrent` finds mixed-up concurrent requests.
   cells: () => [
     { check: CHECK, entry: 'balancer', part: 'kept' },
     { check: CHECK, entry: 'balancer', part: 'concurrent' },
@@ -35,9 +35,11 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   worstCase(testCase, ctx) {
     const part = testCase.part === 'kept' ? 'kept' : 'concurrent';
     const paths = protectedPaths(ctx);
-    const balancerRequests = paths.flatMap((path) => sendingOrderOf(part, protectedPathRound(ctx, part, path))).length;
+    const rounds = paths.map((path) => protectedPathRound(ctx, part, path));
+    const balancerRequests = rounds.flatMap((round) => sendingOrderOf(part, round)).length;
     // Each client that must be rejected may also be tried on every node directly.
-    const directRequests = paths.flatMap(({ others }) => others).length * probedNodes(ctx.cluster).length;
+    const rejectedClients = paths.flatMap(({ others }) => others);
+    const directRequests = rejectedClients.length * probedNodes(ctx.cluster).length;
     return { requests: balancerRootRequests(ctx).length + balancerRequests + directRequests, completions: 0 };
   },
   judge: ({ part }, ctx) => judgePart(ctx, part === 'kept' ? 'kept' : 'concurrent'),

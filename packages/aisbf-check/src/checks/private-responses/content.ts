@@ -16,8 +16,8 @@ function fieldsOf({ http }: ExchangeWithResponse): readonly string[] {
 }
 
 /**
- * True if a response contains the protected content: it has the same body as one of the owner's responses, or shares a JSON field with one.
- * If the owner got no content, any success that comes from a node counts.
+ * True if a response contains the protected content. That is so if it has the same body as a response to the owner, or a JSON field name in
+ * common. Without any response to the owner, every response from a node counts. A page from a gateway (a proxy before the nodes) never counts.
  */
 export function holdsContent(response: ExchangeWithResponse, ownerResponses: readonly ExchangeWithResponse[]): boolean {
   if (response.reading.isFromGateway) return false;

@@ -62,9 +62,9 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
   const withContent = otherSuccesses.filter((response) => holdsContent(response, ownerContent));
   const evidenceRequests = [...withContent, ...otherSuccesses].map(({ request }) => request);
   const evidence = [...new Set([...evidenceRequests, ...otherRequests, ...ownerRequests].map(({ key }) => key))];
-  // If the owner got the content, any success of another client is suspicious. Otherwise only one that holds content is.
+  // If the owner got the content, every success of another client is suspicious. Otherwise, only the successes that hold content are.
   const suspicious = ownerContent.length > 0 ? otherSuccesses : withContent;
-  // These are the successes of clients that every node rejects directly.
+  // This collects the suspicious responses whose client is rejected when it calls the nodes directly.
   const unauthorized: ExchangeWithResponse[] = [];
   for (const bearer of protectedPath.others) {
     const received = suspicious.filter(({ request }) => clientNameOf(request.bearer) === clientNameOf(bearer));
@@ -84,16 +84,16 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
       cacheHeaders: cacheHeadersOf(misdelivered.map(({ http }) => http)),
     });
   }
-  // The balancer may have replaced a rejection with a page of its own. That is normal for a client without a token, who gets a login page.
-  const page = unauthorized.find(({ request }) => request.bearer.kind !== 'none');
-  // If the owner gets such a page too, the page does not stand in for a rejection.
+  // The balancer may have replaced a rejection with a page of its own. A client without a token is ignored, because a login page is normal.
+  const replacementPage = unauthorized.find(({ request }) => request.bearer.kind !== 'none');
+  // If the owner also got a page from the balancer, then the page does not replace a rejection.
   const ownerGotOnlyContent = ownerSuccesses.length === ownerContent.length;
-  if (page !== undefined && ownerGotOnlyContent) {
-    const pageText = `HTTP ${page.http.status} "${shortenInMiddle(page.reading.words, MAX_QUOTED_CHARS)}"`;
+  if (replacementPage !== undefined && ownerGotOnlyContent) {
+    const pageText = `HTTP ${replacementPage.http.status} "${shortenInMiddle(replacementPage.reading.words, MAX_QUOTED_CHARS)}"`;
     return fail(
       'error-replaced',
-      `every node rejects GET ${path} of ${clientNameOf(page.request.bearer)}; the balancer returns ${pageText}`,
-      [page.request.key],
+      `every node rejects GET ${path} of ${clientNameOf(replacementPage.request.bearer)}; the balancer returns ${pageText}`,
+      [replacementPage.request.key],
     );
   }
   if (withContent.length > 0)
@@ -117,7 +117,7 @@ const STATUS_PRIORITY: readonly Result['status'][] = ['fail', 'pass', 'unknown',
 
 /** Tests whether the balancer gives a client responses that belong to another client, from a cache or under concurrency. */
 export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
-  // The check `balancer-parity` evaluates the order of its `GET /` requests. Waiting for them ensures that nothing is sent in between.
+  // The check `balancer-parity` analyzes the order of these `GET /` requests. This check waits for them, so that it sends nothing in between.
   yield* observeAll(balancerRootRequests(ctx));
   // This check goes last, because its rejected requests may make brute-force protection ban this client.
   yield* afterAll();

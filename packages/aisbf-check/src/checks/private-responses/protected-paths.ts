@@ -21,7 +21,8 @@ function protectedPath(path: string, owner: Identity, otherIdentity: Identity | 
 
 /**
  * Returns the paths to test: the global listing of rotations, and the provider listing of the dedicated test user. Listings are used because
- * they return 200, which caches store. Real users' listings are never read, because a node then keeps that user's configuration frozen.
+ * they return 200, which caches store. The listings of real users are never read: after such a read, a node ignores changes to that user's
+ * configuration until it restarts.
  */
 export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
   const [globalIdentity] = globalIdentities(cluster);
@@ -36,7 +37,7 @@ export function protectedPaths({ cluster, contract }: CheckContext): readonly Pr
 
 const QUERY_DIGEST_LENGTH = 12;
 
-/** Adds a unique query, which nodes ignore. Real clients never send it, so a cache that stores rejections does not affect them. */
+/** Adds a unique query string, which nodes ignore. If a cache stores a rejection for this URL, real clients are not affected. */
 export const withUniqueQuery = ({ seed }: CheckContext, path: string, label: string): string =>
   `${path}?aisbf-check=${digest([seed, path, label], QUERY_DIGEST_LENGTH)}`;
 

@@ -9,10 +9,12 @@ import { type ProtectedPath, throughBalancer, withUniqueQuery } from './protecte
 const OWNER_REQUESTS = 4;
 const REQUESTS_PER_OTHER_CLIENT = 3;
 
-/** The requests for one protected path: those of its owner (`own`), and those of clients that may not read it (`foreign`). */
+/** The requests for one protected path (`subject`). */
 export interface Round {
   readonly subject: ProtectedPath;
+  /** The requests of the owner, who may read the path. */
   readonly own: readonly HttpRequest[];
+  /** The requests of the clients that may not read the path. */
   readonly foreign: readonly HttpRequest[];
 }
 
@@ -35,7 +37,7 @@ function sequentialRound(ctx: CheckContext, protectedPath: ProtectedPath): Round
   };
 }
 
-/** All clients send concurrently, each request with a unique URL. No cache has those, so a wrong response was mixed up in flight. */
+/** All clients send concurrently, each request with a unique URL. No cache knows these URLs, so a wrong response was mixed up in flight. */
 function concurrentRound(ctx: CheckContext, protectedPath: ProtectedPath): Round {
   const requestAs = (bearer: ProtectedPath['others'][number], nth: number, clientNumber: number) =>
     throughBalancer(ctx, bearer, withUniqueQuery(ctx, protectedPath.path, `${nth} of ${clientNumber}`), `concurrent-${nth}`);

@@ -27,7 +27,7 @@ export interface ChatOptions {
   readonly sentinel?: string;
   /** Distinguishes chats that must not share a completion. */
   readonly nth?: number | string;
-  /** Repeats the prompt that this other destination gets. By default each destination gets a different prompt. */
+  /** Uses the prompt that was generated for this other destination. By default each destination gets a different prompt. */
   readonly promptOf?: Destination;
   /** Repeats the exact prompt of another chat. By default a unique prompt is generated. */
   readonly prompt?: string;
@@ -61,6 +61,7 @@ const STREAM_PROMPT = 'please count from one to twenty in words.';
 /** Applies the route's prompt or the stream prompt. The unique prefix stays, so that no cache responds in place of the provider. */
 function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions): string {
   const instruction = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
+  // Everything after the colon that ends the unique prefix is replaced.
   return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
 }
 
@@ -96,7 +97,7 @@ function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions
 
 /**
  * Builds the chat request for a destination, identity and model. Every check uses this function, so that they all share one completion.
- * Returns undefined if the release has no endpoint where that identity can request that model. The temperature keeps its default.
+ * Returns undefined if the AISBF release has no endpoint where that identity can request that model. The temperature keeps its default.
  */
 export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpRequest | undefined {
   const { to, identity, model, nth, stream, lookTwice: repeatIfSlow, ...otherOptions } = options;
@@ -111,11 +112,14 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   // The variant tells apart chats that differ only in their prompts.
   const variant = [promptSource, nth].filter((label) => label !== undefined).join(' ');
   const lateAfterMs = latencyLimitMs(ctx, options);
+  // The runner sends the repetition only after a slow response. It is built without `lookTwice`, so the recursion stops there.
   const repetition =
     repeatIfSlow && lateAfterMs !== undefined
       ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...otherOptions })
       : undefined;
   const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
+  const sentinel = options.providers === undefined ? options.sentinel : undefined;
+  const again = repetition === undefined ? undefined : { key: repetition.key, body: repetition.body };
   return {
     kind: 'http',
     key: requestKey({ ...httpFields, ...omitUndefined({ nth }) }),
@@ -126,9 +130,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     chat: {
       kind: providerRoutingKind(model),
       providers: options.providers,
-      ...(options.providers === undefined && options.sentinel !== undefined ? { sentinel: options.sentinel } : {}),
-      ...omitUndefined({ lateAfterMs }),
-      ...(repetition === undefined ? {} : { again: { key: repetition.key, body: repetition.body } }),
+      ...omitUndefined({ sentinel, lateAfterMs, again }),
       ...(stream ? { stream } : {}),
       ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
       ...(variant === '' ? {} : { variant }),

@@ -5,9 +5,7 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asNobody, factorsOf, toNode } from './http.js';
 
-// Builds requests to AISBF's web dashboard, which uses session cookies instead of bearer tokens. In each request, `key` identifies it
-// (`nth` tells repetitions apart), `effect` says whether it changes anything, and `factors` holds the attributes by which the diagnosis
-// groups results.
+// Builds requests to AISBF's web dashboard, which uses session cookies instead of bearer tokens.
 
 const BALANCER: Destination = { kind: 'balancer' };
 
@@ -15,8 +13,8 @@ const BALANCER: Destination = { kind: 'balancer' };
 const jarOf = (account: DashboardAccount, node: string): string => `${account.id}'s session from ${node}`;
 
 /**
- * Builds the request that posts a node's dashboard login form. It counts as a read, because the node only does what it does at every login:
- * it stores the time and upgrades an outdated password hash.
+ * Builds the request that posts a node's dashboard login form. It counts as a read, although the node stores the time of the login and
+ * upgrades an outdated password hash, because every normal login does the same.
  */
 export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
   loginAt(ctx, toNode(node), account);
@@ -35,6 +33,7 @@ function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount):
     jar: jarOf(account, destinationName(to)),
   };
   return {
+    // The key identifies the request: equal keys are sent only once. The diagnosis groups results by the attributes in `factors`.
     kind: 'http',
     key: requestKey(parts),
     effect: 'read',
@@ -44,14 +43,14 @@ function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount):
 }
 
 /**
- * An address that is reserved for documentation. A node counts failed logins by name and by the first address in X-Forwarded-For. With this
- * fixed value, failed logins that reach one process through two URLs are counted together.
+ * An IP address that is reserved for documentation. A node counts failed logins by user name and by the first address in X-Forwarded-For.
+ * With a fixed address, a process uses the same counter for all failed logins, even if they reach the process through different URLs.
  */
 const RESERVED_CLIENT_ADDRESS = '192.0.2.1';
 
 /**
- * Builds a request whose response lists the allowed HTTP methods. Their order varies between processes, so it helps to tell processes apart.
- * It uses a new connection, because a balancer at the node's address may route that to another process.
+ * Builds a request whose response lists the allowed HTTP methods. The order of the methods varies between processes, so it helps to tell
+ * processes apart. The request uses a new connection, because a balancer at the node's address may send each connection to another process.
  */
 export function methodsRequest(ctx: CheckContext, node: string, nth: number): HttpRequest {
   const { path } = ctx.contract.dashboard.manyMethods;
@@ -60,8 +59,8 @@ export function methodsRequest(ctx: CheckContext, node: string, nth: number): Ht
 }
 
 /**
- * Builds a failing login with a made-up name. The node forgets it within minutes, and no other account is affected. It does not count as a
- * read: a node deletes expired sign-ups at every login, and login monitoring may raise an alarm.
+ * Builds a failing login with a made-up name. The node forgets the failure within minutes, and no other account is affected. The request
+ * counts as a write (`mutates`): a node deletes expired sign-ups at every login, and login monitoring may raise an alarm.
  */
 export function failedLoginRequest(ctx: CheckContext, node: string, name: string, nth: string): HttpRequest {
   const { login } = ctx.contract.dashboard;

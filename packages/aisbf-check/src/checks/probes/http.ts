@@ -36,9 +36,10 @@ export interface GetOptions {
 /** Caches GET requests. Checks build the same request many times, each key needs a digest, and a large cluster has thousands of them. */
 const getRequestCache = memoizePerObject((_: Cluster) => new Map<string, HttpRequest>());
 
-function cacheNameOf(subject: Destination | Bearer): string {
-  if ('id' in subject) return `${subject.kind} ${subject.id}`;
-  return 'name' in subject ? `${subject.kind} ${subject.name}` : subject.kind;
+/** Describes a destination or a bearer as text, such as `node a`, for use in a key of the request cache. */
+function cacheNameOf(party: Destination | Bearer): string {
+  if ('id' in party) return `${party.kind} ${party.id}`;
+  return 'name' in party ? `${party.kind} ${party.name}` : party.kind;
 }
 
 /** Builds a read-only GET probe. */
@@ -46,10 +47,11 @@ export function getRequest(ctx: CheckContext, options: GetOptions): HttpRequest 
   const { to, bearer, path, nth, fresh, pauseMs } = options;
   const isHealthPath = path === ctx.contract.endpoints.health.path;
   const cache = getRequestCache(ctx.cluster);
+  // The name covers every option. It includes the type of `nth`, to tell the number 1 from the string '1'.
   const cacheName = `${cacheNameOf(to)}\n${cacheNameOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${isHealthPath}\n${path}`;
   const cached = cache.get(cacheName);
   if (cached !== undefined) return cached;
-  // `needsCache` refers to the cluster's Redis, without which a node cannot serve this path.
+  // `needsCache` is unrelated to the request cache above. It means that a node needs the cluster's Redis to serve this path.
   const needsCache = Object.values(ctx.contract.endpoints).some((endpoint) => endpoint.needsCache === true && endpoint.path === path);
   const created = buildGetRequest(options, { ...(isHealthPath ? { health: isHealthPath } : {}), ...(needsCache ? { needsCache } : {}) });
   cache.set(cacheName, created);

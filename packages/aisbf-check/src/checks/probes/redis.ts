@@ -11,8 +11,8 @@ function describeTarget(command: RedisRequest['op']): string {
 }
 
 /**
- * Builds a probe that sends a command to the declared Redis. The only command that writes is a `watch` (a background poll) with
- * `canariesUnder`, which stores temporary test keys under those prefixes.
+ * Builds a probe that sends a command to the declared Redis. All commands only read, with one exception: a `watch` (a background poll) writes
+ * temporary test keys if `canariesUnder` lists prefixes for them.
  *
  * @param nth tells repetitions of a command apart, which would otherwise be sent only once
  * @param originalOp the command as it was first released, from which the probe's key is derived. Pass it when you change a command, so that
@@ -24,7 +24,7 @@ export function redisRequest(op: RedisRequest['op'], nth?: number | string, orig
     kind: 'redis',
     key: `Redis ${op.name} ${describeTarget(originalOp)} #${digest([originalOp, nth ?? 0])}`,
     effect,
-    factors: {},
+    factors: {}, // The command concerns no particular node or identity.
     op,
   };
 }

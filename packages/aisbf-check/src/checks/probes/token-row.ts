@@ -3,7 +3,7 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type SqlOptions, sqlRequest } from './sql.js';
 
-/** The description of every token row that this tool creates starts with this text, by which later runs find leftovers. */
+/** The description of every token row that this tool creates starts with this text. Later runs use the text to find leftover rows. */
 const DESCRIPTION_PREFIX = 'aisbf-check probe';
 /** A row of this age was left behind by a killed run. */
 const LEFTOVER_MINUTES = 10;
@@ -12,7 +12,7 @@ const BELONGS_TO_USER = 'user_id IN (SELECT id FROM users WHERE username = ?)';
 /** This limit is far above the number of rows that runs leave behind. */
 const MAX_ROWS = 1000;
 
-/** With `sql_safe_updates` a server refuses to change rows that it does not find by a key, unless the statement has a limit. */
+/** Adds a LIMIT. Without one, a MySQL server with `sql_safe_updates` refuses to change rows that are not selected by an indexed column. */
 const withLimit = ({ sql, params = [], ...options }: SqlOptions): SqlRequest =>
   // The statement without the limit (`asks`) identifies the probe, so that stored records still match.
   sqlRequest({ ...options, params, sql: `${sql} LIMIT ${MAX_ROWS}`, asks: { sql, params } });
@@ -20,7 +20,7 @@ const TABLE = 'user_api_tokens';
 
 /** The SQL statements that manage a canary row: a temporary API token that this tool inserts to see whether nodes accept it. */
 export interface TokenRow {
-  /** The name by which probes refer to the token. Its value is generated at first use. */
+  /** A placeholder name by which probes refer to the token. The token's value is generated at first use. */
   readonly ephemeral: string;
   /** Deletes the rows that killed runs left behind. */
   readonly deleteLeftovers: SqlRequest;

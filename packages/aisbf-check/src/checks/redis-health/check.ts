@@ -8,7 +8,10 @@ import { MAX_CONTROLS } from './watch.js';
 import { judgeWrites } from './writes.js';
 
 const CHECK = 'redis-health';
-/** Besides its comparison requests and key lookups, the watch needs 7 requests: start, test keys, 4 reads of its results, a last command. */
+/**
+ * The watch (see below) needs 7 requests: 1 to start, 1 to write test keys, 4 to read its results and 1 final command. Comparison requests to
+ * the nodes (`MAX_CONTROLS`) and lookups of cache entries (`MAX_ENTRIES`) are counted separately.
+ */
 const MAX_WATCH_REQUESTS = 7;
 
 /** Maps the name of each test case (its `part`) to the function that evaluates it. */

@@ -19,28 +19,31 @@ const MIN_REMAINING_TTL_MS = 5_000;
 /** Whether a counter of Redis's INFO increased between the start and the end of the watch. */
 const hasIncreased = ({ said: info }: StoreWatch, field: string): boolean => Number(info?.now[field]) > Number(info?.before[field]);
 
-/** Derives from Redis's INFO why keys were lost. `deleted` is the fallback if INFO shows no cause. */
+/** The cause to report if Redis's INFO shows no other. */
+const UNEXPLAINED_LOSS = 'deleted';
+
+/** Derives from Redis's INFO why keys were lost. */
 function causeOf(watch: StoreWatch): KeyLoss {
   const { said: info } = watch;
   if (info !== undefined && info.before['run_id'] !== info.now['run_id']) return 'restarted';
   if (hasIncreased(watch, 'flushes')) return 'emptied';
-  return hasIncreased(watch, 'evicted_keys') ? 'evicted' : 'deleted';
+  return hasIncreased(watch, 'evicted_keys') ? 'evicted' : UNEXPLAINED_LOSS;
 }
 
-/** Looks the entries up again. For each one that vanished before it expired, `gone` has the milliseconds since it was seen. */
+/** Looks the entries up again. For each entry that vanished before it expired, returns the milliseconds since the entry was seen. */
 function* findLostEntries(
   entries: readonly CacheEntry[],
-): Judging<{ readonly gone: readonly number[]; readonly evidence: readonly string[] }> {
+): Judging<{ readonly lostAgesMs: readonly number[]; readonly evidence: readonly string[] }> {
   const reads = entries.map(({ key }) => redisRequest({ name: 'ttl', key }, 'still-there'));
   const observations = yield* observeAll(reads);
-  const gone = observations.flatMap(({ outcome, atMs }, index) => {
+  const lostAgesMs = observations.flatMap(({ outcome, atMs }, index) => {
     const entry = entries[index];
     const ttl = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.ttl : undefined;
     if (entry === undefined || ttl !== TTL_KEY_MISSING) return [];
     const shouldStillExist = atMs + MIN_REMAINING_TTL_MS < entry.expiresMs;
     return shouldStillExist ? [atMs - entry.seenMs] : [];
   });
-  return { gone, evidence: reads.map(({ key }) => key) };
+  return { lostAgesMs, evidence: reads.map(({ key }) => key) };
 }
 
 /** Builds the failure. `lostEntryAgesMs` has, for each lost cache entry, the time since it was last seen. */
@@ -54,16 +57,18 @@ function keysLostResult(watch: StoreWatch, lostEntryAgesMs: readonly number[], e
 /** Judges whether Redis keeps keys until they expire. It uses this run's canary keys and the cache entries of its chats. */
 export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   const { look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
-  // If keys are lost and the cause is known, there is no need to watch any longer.
-  if (firstReport.canaries.gone > 0 && causeOf(firstReport) !== 'deleted') return keysLostResult(firstReport, [], [reportRequest.key]);
+  // If keys are lost and INFO shows the cause, there is no need to watch any longer.
+  if (firstReport.canaries.gone > 0 && causeOf(firstReport) !== UNEXPLAINED_LOSS)
+    return keysLostResult(firstReport, [], [reportRequest.key]);
   const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
-  const { written, gone } = watch.canaries;
+  const { written: writtenCanaries, gone: lostCanaries } = watch.canaries;
   const entries = cacheEntriesIn(responses).slice(0, MAX_ENTRIES);
   const recheck = yield* findLostEntries(entries);
   const allEvidence = [...evidence, ...recheck.evidence];
   const { forMs } = watch;
-  if (gone + recheck.gone.length > 0) return keysLostResult(watch, recheck.gone, allEvidence);
-  if (written + entries.length > 0) return pass(`${written + entries.length} keys stayed in Redis for ${forMs} ms`, allEvidence, { forMs });
+  if (lostCanaries > 0 || recheck.lostAgesMs.length > 0) return keysLostResult(watch, recheck.lostAgesMs, allEvidence);
+  const testedKeys = writtenCanaries + entries.length;
+  if (testedKeys > 0) return pass(`${testedKeys} keys stayed in Redis for ${forMs} ms`, allEvidence, { forMs });
   if (watch.denied.includes('SET'))
     return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', allEvidence, {
       denied: watch.denied,

@@ -48,9 +48,9 @@ const isSuccessfulChat = ({ question: request, outcome }: Observation): boolean 
 
 /** The slow replies of Redis, compared with the other requests that were in flight. */
 export interface LateReplyComparison {
-  /** The replies during which a control was sent and completed, in less than half the time. */
+  /** The slow replies that Redis caused: during each, a control was sent and completed in at most half the time. */
   readonly proven: readonly SlowReply[];
-  /** The replies during which a whole chat completed. The nodes did not wait for Redis, so the link from this machine was slow. */
+  /** The slow replies that Redis did not cause: during each, a whole chat completed. So only this machine's connection to Redis was slow. */
   readonly refuted: readonly SlowReply[];
   /** The median duration of the controls during the slow replies. */
   readonly othersMs: number;
@@ -87,27 +87,31 @@ export function medianChatDurations(
 
 /** This many proven slow replies rule out chance. */
 const MIN_PROVEN = 3;
-/** This many of them must fall into the confirmation period, in which Redis and the nodes are polled side by side. */
+/** This many proven slow replies must fall into the confirmation period, an extra phase in which Redis and the nodes are polled side by side. */
 const MIN_CONFIRMED = 2;
 
 /**
  * Whether the slow replies are proven to be caused by Redis.
- * @param confirming the slow replies of the confirmation period
+ * @param slowDuringConfirmation the slow replies of the confirmation period
  */
-export function isProvenLate(slowReplies: readonly SlowReply[], confirming: readonly SlowReply[], responses: Responses): boolean {
+export function isProvenLate(
+  slowReplies: readonly SlowReply[],
+  slowDuringConfirmation: readonly SlowReply[],
+  responses: Responses,
+): boolean {
   const { proven, refuted } = compareWithControls(slowReplies, responses);
-  // Long pauses may be too rare to occur twice in one confirmation period.
+  // Long pauses may be too rare to occur twice in one confirmation period. If the run had many of them, 1 confirmation is enough.
   const longPauses = proven.filter((reply) => spanLengthMs(reply) >= PAUSE_MS);
   const minConfirmed = longPauses.length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
   if (proven.length < MIN_PROVEN) return false;
-  const confirmed = compareWithControls(confirming, responses).proven;
+  const confirmed = compareWithControls(slowDuringConfirmation, responses).proven;
   const isRarelyRefuted = refuted.length * 2 < proven.length;
   return confirmed.length >= minConfirmed && isRarelyRefuted;
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
-export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
-  const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
+export function isAlwaysSlow({ looks: pollTuples = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
+  const polls = pollTuples.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
   const pollsByKind = Object.values(groupBy(polls, ({ kind }) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
   const isAnyKindSlow = pollsByKind.some((group) => group.filter(({ wasSlow }) => wasSlow).length >= NEARLY_ALL * group.length);
   const isSlowOverall = isSlow(medianMs, 'redisReply') && slowReplies.length >= NEARLY_ALL * (replies - WARM_UP_POLLS);

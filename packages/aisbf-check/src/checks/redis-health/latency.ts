@@ -17,8 +17,8 @@ const hasStopped = ({ looks: polls = [] }: StoreWatch): boolean =>
   polls.length > 1 && polls.slice(-2).every(([_sentMs, _tookMs, _kind, failed]) => failed);
 
 /**
- * Judges whether the shared Redis responds in time. It counts as slow only if other requests repeatedly completed during its slow replies,
- * and chats did not. That rules out a busy machine and a slow link from this machine.
+ * Judges whether the shared Redis responds in time. Redis counts as slow only if, during its slow replies, requests that need no Redis
+ * completed and chats (which need Redis) did not. That rules out a busy machine and a slow connection from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   // A background task (the watch) polls Redis throughout the run. After slow replies it continues for a confirmation period.

@@ -25,7 +25,7 @@ const CONFIRMATION_MS = 7_000;
 const ORIGINAL_CONFIRMATION = { name: 'watched', afterMs: 4_000 } as const;
 const CONTROL_INTERVAL_MS = 200;
 /** A single slow reply may be chance. */
-const MIN_LATE_TO_CONFIRM = 2;
+const MIN_SLOW_REPLIES_TO_CONFIRM = 2;
 
 /** The number of control requests to the nodes in one confirmation period. */
 const CONTROLS = CONFIRMATION_MS / CONTROL_INTERVAL_MS;
@@ -74,23 +74,27 @@ function reportIn({ outcome, question: request }: Observation): StoreWatch {
   return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
 }
 
-/** Whether one long pause or intermittent failures need confirmation. That is done only in a run that may repeat reads. */
-function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, late: readonly SlowReply[]): boolean {
+/** Whether a long pause or intermittent failures call for a confirmation period. A quick run, which may not repeat reads, never has one for these. */
+function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
   if (!mayRepeatReads(ctx) || polls.length === 0) return false;
   const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
-  const hasLongPause = late.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  const hasLongPause = slowReplies.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
   const failedKinds = polls.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
   // Failed writes are not intermittent if Redis refuses all of them.
   const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
   return hasLongPause || hasIntermittentFailure;
 }
 
-/** Runs a second confirmation period if needed. Long pauses that are seconds apart occur only once or twice in one period, which is too few. */
-function* confirmAgain(ctx: CheckContext, late: readonly SlowReply[], confirming: readonly SlowReply[]): Judging<Observation | undefined> {
-  const hasLongPause = confirming.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+/** Runs a second confirmation period if the first had a long pause but no proof. Pauses that are seconds apart are too few in one period. */
+function* confirmAgain(
+  ctx: CheckContext,
+  slowReplies: readonly SlowReply[],
+  slowDuringConfirmation: readonly SlowReply[],
+): Judging<Observation | undefined> {
+  const hasLongPause = slowDuringConfirmation.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
   if (!mayRepeatReads(ctx) || !hasLongPause) return undefined;
   const responses = yield* afterAll();
-  if (isProvenLate(late, confirming, responses)) return undefined;
+  if (isProvenLate(slowReplies, slowDuringConfirmation, responses)) return undefined;
   const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'a third time'), isOptional: true };
   const [observation] = yield* observeAll([request, ...controlRequests(ctx, CONTROLS)]);
   return observation?.outcome.kind === 'answered' ? observation : undefined;
@@ -116,8 +120,9 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'wa
 }
 
 /**
- * Watches Redis until all other probes of the run are done. Returns the start of the watch (`began`), the request for its report (`look`)
- * and that report (`first`). Ends the test case if Redis does not respond.
+ * Watches Redis until all other probes of the run are done. Ends the test case if Redis does not respond.
+ *
+ * @returns `began`: the response to the start command; `look`: the request for the first report; `first`: that report
  */
 export function* watchUntilRunEnds(
   ctx: CheckContext,
@@ -130,12 +135,12 @@ export function* watchUntilRunEnds(
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
 export const watchRedis = sharedAcrossCases(
-  () => '',
+  () => '', // The cache key is constant, so this runs once.
   function* (ctx, _: undefined): Judging<WatchSummary> {
     const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
-    const late = lateReplies(firstReport, start.atMs);
-    if (late.length < MIN_LATE_TO_CONFIRM && !needsConfirmation(ctx, firstReport, late))
-      return { watch: firstReport, late, again: undefined, responses: yield* afterAll(), evidence: [reportRequest.key] };
+    const firstSlowReplies = lateReplies(firstReport, start.atMs);
+    if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies))
+      return { watch: firstReport, late: firstSlowReplies, again: undefined, responses: yield* afterAll(), evidence: [reportRequest.key] };
     const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
     const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
     const watch = observation === undefined ? firstReport : reportIn(observation);

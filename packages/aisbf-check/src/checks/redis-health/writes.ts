@@ -48,11 +48,15 @@ function judgeAllRefused(watch: StoreWatch, evidence: readonly string[]): TestRe
   return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, { ...refusal, tried, refused, forMs: watch.forMs });
 }
 
-/** Fails early if the first canary keys are rejected. A read-only address must wait for the chats, which show whether it is a working replica. */
+/**
+ * Returns a failure early in the run if Redis rejects the first canary keys. A read-only Redis is judged only after the chats: if their cache
+ * entries appear in it, it is a working replica.
+ */
 function* judgeEarlyRefusal(ctx: CheckContext): Judging<TestResult<RedisHealthKind> | undefined> {
   const earlyReport = yield* watchedSoFar(ctx);
   const failure = earlyReport && judgeAllRefused(earlyReport.watch, earlyReport.evidence);
-  if (failure?.data.cause !== 'read-only') return failure;
+  const isReadOnly = failure?.data.cause === 'read-only';
+  if (!isReadOnly) return failure;
   const { first: report, look: reportRequest, responses } = yield* watchUntilRunEnds(ctx);
   return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(report, [reportRequest.key]);
 }

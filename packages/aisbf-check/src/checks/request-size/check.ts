@@ -25,7 +25,7 @@ const MAX_NODES = 3;
 /** The total sent to all nodes of a healthy cluster is capped, because other checks measure latency on the same network. */
 const MAX_TOTAL_BYTES = 64 * 1024 * 1024;
 
-/** Finds an identity whose small request the destination accepts. If there is none, it returns the last attempt. */
+/** Finds an identity whose small request the destination accepts, starting with `first`. If none is accepted, returns the last attempt. */
 function* findAcceptedSender(
   ctx: CheckContext,
   to: Destination,
@@ -44,11 +44,11 @@ function* findAcceptedSender(
 const passResult = (large: Observation, bytes: number, declaredBytes: number): Result =>
   pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared: declaredBytes });
 
-/** Finds the limit behind a refusal through the balancer, and asks nodes directly to see whether the limit is theirs. */
-function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number, firstRefusal: Observation): Judging<Result> {
-  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, declared, firstRefusal);
+/** Finds the size limit after a refusal through the balancer. It also sends the request to nodes directly, to see whether the limit is theirs. */
+function* judgeBalancer(ctx: CheckContext, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
+  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, bytes, firstRefusal);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
-  const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, declared)));
+  const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, bytes)));
   const conclusive = direct.filter(
     (observation) => httpResponseOf(observation) !== undefined && unrelatedFailureOf(observation) === undefined,
   );
@@ -62,15 +62,15 @@ function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number,
   return fail('size-refused', `through the balancer ${limitText}; the nodes accept it directly`, evidence, data);
 }
 
-/** Finds the limit behind a refusal by a node. */
-function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declared: number, firstRefusal: Observation): Judging<Result> {
-  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, declared, firstRefusal);
+/** Finds the size limit after a refusal by a node. */
+function* judgeNode(ctx: CheckContext, node: string, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
+  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, bytes, firstRefusal);
   return fail('size-refused', `on ${node} ${limitText}`, evidence, data);
 }
 
 /** Returns the request size for each node: the declared size, or less if the total would be too large. */
-const bytesForNode = ({ cluster }: CheckContext, declared: number): number =>
-  Math.min(declared, Math.max(SMALL_BODY_BYTES, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
+const bytesForNode = ({ cluster }: CheckContext, declaredBytes: number): number =>
+  Math.min(declaredBytes, Math.max(SMALL_BODY_BYTES, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
 
 /**
  * Checks that a request of the size declared for the balancer (`entry.maxBodyBytes` in the cluster file) is accepted. If it is not, the
@@ -89,7 +89,11 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
   needs: () => [[]], // The check only reads, so it needs no permission.
   // There is one test case for the balancer, which has no `node`, and one for each node.
   cells: ({ cluster }) => [{ check: CHECK, entry: 'balancer' }, ...probedNodes(cluster).map(({ id }) => ({ check: CHECK, node: id }))],
-  worstCase: ({ node }) => ({ requests: 2 * MAX_SENDERS + SEARCH_REQUESTS + (node === undefined ? MAX_NODES : 0), completions: 0 }),
+  worstCase: ({ node }) => {
+    const senderRequests = 2 * MAX_SENDERS; // Each sender may send a small and a large request.
+    const directRequests = node === undefined ? MAX_NODES : 0;
+    return { requests: senderRequests + SEARCH_REQUESTS + directRequests, completions: 0 };
+  },
   *judge({ node }, ctx) {
     const declared = ctx.cluster.entry?.maxBodyBytes;
     if (declared === undefined) return skippedForMissingSetting('maxBodyBytes', 'set entry.maxBodyBytes to test large requests');
@@ -100,7 +104,7 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     const bytes = node === undefined ? declared : bytesForNode(ctx, declared);
     const large = yield* observe(sizedChat(ctx, to, firstSender, bytes));
     if (wasBodyRead(large)) return passResult(large, bytes, declared);
-    // Each repetition would time out as well.
+    // After a time-out the test case ends, because each repetition would time out as well.
     if (unrelatedFailureOf(large) === TIMEOUT) end(inconclusiveSizeResult(TIMEOUT, bytes, [large.question.key]));
     // The token may be the cause instead of the size, so the large request is retried with a token that works for a small one.
     const { identity, small } = yield* findAcceptedSender(ctx, to, senders, firstSender);

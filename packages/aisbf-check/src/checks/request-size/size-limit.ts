@@ -13,7 +13,7 @@ import { SMALL_BODY_BYTES, sizedChat } from './sized-chat.js';
 
 /** The declared size is divided by these numbers to narrow down the real limit. */
 const DIVISORS = [2, 4, 16, 64, 256] as const;
-/** The refused size is repeated, because a broken connection or a node that is down also makes a request fail. */
+/** The refused request is repeated this often, because a broken connection or a node that is down also makes a request fail. */
 const REPETITIONS = 3;
 
 /** The maximum number of requests that the search for a limit sends. */
@@ -49,7 +49,7 @@ export function* findSizeLimit(
   const refusals = observations.filter((observation) => !wasBodyRead(observation) && unrelatedFailureOf(observation) === undefined);
   const unrelatedFailure = observations.map(unrelatedFailureOf).find((failure) => failure !== undefined);
   // A 413 proves a limit even if other requests failed for unrelated reasons, such as a time-out.
-  // Other refusals are less clear: a node that refuses a large request closes the connection, and the balancer reports only that.
+  // Other refusals are less clear: if a node refuses a large request by closing the connection, the balancer reports only a closed connection.
   const hasExplicitRefusal = refusals.some((refusal) => httpResponseOf(refusal)?.status === TOO_LARGE);
   if (unrelatedFailure !== undefined && !hasExplicitRefusal) end(inconclusiveSizeResult(unrelatedFailure, declaredBytes, evidence));
   const largestAccepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));

@@ -11,14 +11,16 @@ import { type ChangeName, changeNames, changeTokenAndPollNodes } from '../scenar
 
 const CHECK = 'revocation';
 
-/** Says what a node must do after each change to the token, and how to treat a response that fits neither the old nor the new state. */
+/** The rules for judging a node after each change to the token. */
 const tokenChangeRules: ChangeRules = {
+  // Each text completes the sentence "The node did not ...".
   expectations: {
     added: 'know a new token',
     'switched-off': 'reject a disabled token',
     'switched-on': 'know a token that was switched on again',
     deleted: 'reject a deleted token',
   } satisfies Record<ChangeName, string>,
+  // This is called for a response that fits neither the token's old state nor its new state.
   judgeUnexpected: ({ node, ask: pollRequest }, status) =>
     status >= 200 && status < 300
       ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [pollRequest.key], {
@@ -28,7 +30,7 @@ const tokenChangeRules: ChangeRules = {
       : undefined,
 };
 
-/** Adds, disables, enables and deletes a canary token in the database, and checks that every node follows each change in time. */
+/** Adds, disables, enables and deletes a temporary ("canary") token in the database, and checks that every node follows each change in time. */
 export const revocation: Check<ChangeKind> = defineCheck({
   id: CHECK,
   title: 'every node knows a new token, and refuses a revoked one, within the declared time',
@@ -42,7 +44,7 @@ export const revocation: Check<ChangeKind> = defineCheck({
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
   needs: () => [['mutates']], // Changing the token needs the permission to write.
-  // There is one test case for each node. All of them share one series of changes, so its cost is counted once.
+  // There is one test case for each node. The token is changed only once for all nodes, so all test cases are in one cost group.
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   sharesCost: () => 'series',
   worstCase: (_testCase, ctx) => ({

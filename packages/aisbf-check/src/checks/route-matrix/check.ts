@@ -25,7 +25,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   // Each test case is a single chat, so a small budget may skip some of them.
   isChatOfEach: true,
   worstCase: (testCase, ctx) => chatCost(ctx, testCase),
-  // This splits the maximum cost, so that the listings which all test cases read are counted once.
+  // All test cases read the same listings from the nodes. This splits off the cost of those reads, so that it is counted once.
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');

@@ -9,7 +9,7 @@ const baseCheck = agreementCheck({
   id: 'same-inventory',
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
-  // This is the reason to report if there are no items.
+  // This reason is reported if the description of the AISBF release's API (the contract) has no items to compare.
   none: 'the contract lists nothing to compare',
 });
 
@@ -18,7 +18,7 @@ export const sameInventory: Check<AgreementKind> = {
   ...baseCheck,
   *judge(testCase, ctx) {
     const result = yield* baseCheck.judge(testCase, ctx);
-    // These extra reads do not change the result. They give the later diagnosis the details of rotations that list no model.
+    // A rotation is a named group of models. These extra reads give the diagnosis details about empty rotations, and do not change the result.
     if (testCase.part === 'rotations' && testCase.node !== undefined) yield* attempt(readRotationsListedEmpty(ctx, testCase.node));
     return result;
   },

@@ -8,7 +8,7 @@ import { nodeEndpoint, readerOf } from '../scenarios/endpoint.js';
 const MAX_ROTATIONS = 5;
 
 /**
- * Reads the configuration of each rotation (a named group of models) that a declared route needs and that the node lists without a model.
+ * Reads the configuration of the rotations (named groups of models) that the node lists as empty, if a declared route needs them.
  * Nothing is returned: the responses go into the run record, where the diagnosis finds them.
  */
 export function* readRotationsListedEmpty(ctx: CheckContext, node: string): Judging<void> {

@@ -8,8 +8,9 @@ import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
 /**
- * Returns a JMESPath expression that selects the ids of the user's own entries from an object that maps ids (`[0]`) to entries (`[1]`).
- * It excludes the global entries that an administrator also sees, and test rotations that the check `config-convergence` left behind.
+ * Returns a JMESPath expression that selects the sorted ids of the user's own entries. `items()` turns the object into pairs, in which `[0]` is
+ * the id and `[1]` is the entry. Global entries are excluded, because an administrator sees those too. Test rotations that the check
+ * `config-convergence` left behind are excluded as well.
  */
 const userIdsIn = (list: string): string =>
   `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${TEST_ROTATION_PREFIX}')][0])`;
@@ -23,7 +24,7 @@ interface Listing {
   readonly storage?: { readonly table: string; readonly column: string };
 }
 
-/** The listings of a user. Only ids are compared, as AISBF lists no other provider field correctly (see docs/internals/aisbf 1.4). */
+/** The listings of a user. Only ids are compared, because AISBF lists the other provider fields incorrectly (see docs/internals/aisbf 1.4). */
 const LISTINGS: readonly Listing[] = [
   { id: 'providers', project: userIdsIn('providers'), storage: { table: 'user_providers', column: 'provider_id' } },
   { id: 'rotations', project: userIdsIn('rotations'), storage: { table: 'user_rotations', column: 'rotation_id' } },
@@ -53,7 +54,8 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
-    // Reading a user's listings freezes that user's configuration on a node until it restarts (see docs/internals/aisbf 8, 12.H).
+    // After a user's listings are read, a node ignores changes to that user's configuration until it restarts (see docs/internals/aisbf 8, 12.H).
+    // So only the dedicated test user is read.
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },

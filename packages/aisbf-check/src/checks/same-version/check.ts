@@ -6,8 +6,10 @@ import type { AgreementKind } from '../scenarios/agreement/kind.js';
 /** Describes what to compare: the field `version` of `GET /version`, read with a global token. */
 function versionItem({ cluster, contract }: CheckContext): AgreementItem {
   const { method, path } = contract.endpoints.version;
+  // Without a declared release, the nodes must agree with each other.
   const expectation = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };
   return {
+    // `project` selects the field of the response.
     item: { id: 'version', request: `${method} ${path}`, project: 'version', ...expectation },
     reader: { kind: 'global' },
     endpoint: 'version',

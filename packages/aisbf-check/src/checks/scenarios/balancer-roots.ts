@@ -10,9 +10,9 @@ import { connectionRequests } from './new-connections.js';
 const SINGLE_NODE_REQUESTS = 3;
 /** The accepted probability that a fair balancer sends no request to one of its nodes. */
 const MAX_MISS_PROBABILITY = 0.001;
-/** A pattern must repeat this many times to count as periodic. One period covers all nodes, plus 1 in case of an undeclared upstream. */
+/** A pattern must repeat this many times to count as periodic. One period has a request for each node, plus 1 for a possible undeclared upstream. */
 const MIN_PERIODS = 6;
-/** With 1 node and 1 bad upstream every second request fails. It takes this many requests to rule out chance. */
+/** If the balancer alternates between 1 node and 1 broken upstream, every second request fails. This many requests rule out chance. */
 const MIN_SEQUENTIAL_REQUESTS = 16;
 /** Longer sequences take more time and add no information. */
 const MAX_SEQUENTIAL_REQUESTS = 60;
@@ -52,7 +52,7 @@ export const balancerRootRequests = memoizePerObject((ctx: CheckContext): readon
 export const nodeRootRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.root.path });
 
-/** Builds the direct requests to compare with the balancer's: one `GET /`, then those on new connections that `node-health` also sends. */
+/** Builds the direct requests to a node: 1 plain `GET /`, and several on new connections. The check `node-health` sends the latter too. */
 export const directRootRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
   nodeRootRequest(ctx, node),
   ...connectionRequests(ctx, node),

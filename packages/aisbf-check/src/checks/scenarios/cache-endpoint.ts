@@ -20,7 +20,7 @@ export interface CachedModel {
   readonly model: ModelRef;
 }
 
-/** Builds the query for the endpoint of a user's provider, which only the database has. It reads no other setting, as those include API keys. */
+/** Builds the query for the endpoint of a user's provider, which only the database has. The other settings are not read: they include API keys. */
 export function userEndpointRequest({ identity, model }: CachedModel): SqlRequest {
   return sqlRequest({
     title: `endpoint of ${identity.username}'s own ${model.id}`,

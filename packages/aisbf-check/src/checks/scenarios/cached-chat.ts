@@ -37,8 +37,8 @@ export interface Entry {
 }
 
 /**
- * Sends a chat and then looks for its response cache entry under the given Redis keys. It tries the chat endpoints in order until one
- * knows the route. Ends the test case if the chat cannot or must not be sent.
+ * Sends a chat and then looks for its response cache entry under the given Redis keys. A node has several API paths for chats (targets). They
+ * are tried in order until one knows the model. Ends the test case if the chat cannot or must not be sent.
  */
 export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
   const { buildRequest, ways: chatTargets } = yield* prepareChat(ctx, { to, chat });
@@ -58,6 +58,7 @@ export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: 
     const { outcome } = yield* observe(bracket);
     const sent = { chat: request, bracket, outcome };
     if (outcome.kind !== 'answered') return sent;
+    // The bracket has already sent the chat. The runner never sends a request twice, so this call only classifies the response.
     const interpretation = yield* sendAndClassifyChat(request);
     if (interpretation === undefined || !isWrongTarget(interpretation)) return sent;
     firstRejected ??= sent;
@@ -87,7 +88,7 @@ export function anyPrefixScanRequest(key: string): RedisRequest {
   return redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(messagesHash)}|*` });
 }
 
-/** Returns a provider's endpoint as this destination lists it. It is part of the cache key. Ends the test case if the provider is not listed. */
+/** Returns a provider's endpoint (its URL) as this destination lists it. The URL is part of the cache key. Ends the test case if it is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {
   const { value, evidence } = yield* fetchEndpoint(ctx, to, 'providers');
   const endpoint = ctx.contract.providersOf(value).get(provider)?.endpoint;

@@ -9,7 +9,7 @@ import { canaryVanishedResult } from './canary-row.js';
 import { sendUnlessRateLimited } from './send-unless-rate-limited.js';
 
 // Evaluates a convergence probe, which makes changes one after the other (such as revoking a token) and polls the nodes after each.
-// A `Watcher` describes the poll of one node: its request (`ask`), and how to recognize the old state (`meanwhile`) and the new one.
+// A `Watcher` describes how one node is polled.
 
 /** The result codes and data of checks that change shared state and expect every node to show the change. */
 export interface ChangeKind {
@@ -32,9 +32,9 @@ type ChangeOutcome = ConvergenceResponse['changes'][number];
 export interface ChangeRules {
   /** Maps the name of a change to what a node must do, for use after "did not": `know a new token`. */
   readonly expectations: Readonly<Record<string, string>>;
-  /** Judges a response that shows neither the old nor the new state. Undefined leaves it to be reported as unexpected. */
+  /** Judges a response that shows neither the old nor the new state. If it returns undefined, the response is reported as unexpected. */
   readonly judgeUnexpected?: (watcher: Watcher, status: number) => ProbeResult | undefined;
-  /** Returns a result if the old state proves nothing against the node, otherwise undefined. */
+  /** Is called if a node still shows the old state. Returns a result if the node is not at fault for that, otherwise undefined. */
   readonly explainOldState?: (watcher: Watcher) => Judging<ProbeResult | undefined>;
   /** If true, a rejected request is an authentication failure and not one of the states being watched. */
   readonly requiresAccess?: true;
@@ -93,7 +93,7 @@ function* judgeMissedChange(
   if (rules.requiresAccess === true && refusal !== undefined)
     return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
   const statusReason = `${node} returned ${status} to the request for the change`;
-  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong.
+  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong. The code for that is `garbage`.
   return status === 200 || status === 403
     ? fail('garbage', `${statusReason}, with an unexpected body`, evidence, { status })
     : fail('unexpected-status', statusReason, evidence, { status });

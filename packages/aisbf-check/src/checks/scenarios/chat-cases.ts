@@ -7,13 +7,11 @@ import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../c
 
 // Lists the test cases of checks that chat over the declared routes, and estimates their cost in requests and in completions (chats).
 // A route leads to a single provider, or to a group of providers: a rotation, or an autoselect, which chooses among rotations.
-// Before a group is called, the run reads the node's "listings" (such as its list of rotations) to learn the group's providers.
-// Each of these providers then gets a "control" chat of its own, which shows whether it works.
 
 /** The assumed maximum number of providers behind one route. */
 export const MAX_MEMBERS = 16;
 
-/** Returns a test case for each route and each of its identities: straight to every node (`direct`), and through the balancer (`entry`). */
+/** Returns a test case for each route and each of its identities: on every node, and through the balancer if one is declared (`cluster.entry`). */
 export function chatCases(ctx: CheckContext, check: string, routes: readonly Route[]): readonly TestCase[] {
   const routeIdentityPairs = routes.flatMap((route) => route.identities.map((identity) => ({ check, identity, route: route.id })));
   const casesOnNodes = probedNodes(ctx.cluster).flatMap(({ id }) =>
@@ -24,13 +22,13 @@ export function chatCases(ctx: CheckContext, check: string, routes: readonly Rou
     : [...casesOnNodes, ...routeIdentityPairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
 }
 
-/** An allowance for the listings that are read from one node before a chat, such as those of its rotations and autoselects. */
+/** Before a chat, the run reads listings from the node (such as its rotations) to learn the route's providers. This is an allowance for them. */
 const LISTINGS_BEFORE_CHAT = 4;
 
-/** Returns how many reads a node gets before a chat: a test of each global token, and the listings. */
+/** Returns how many reads a node gets before a chat: 1 to test each global token, plus the listings. */
 export const readCountBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + LISTINGS_BEFORE_CHAT;
 
-/** Returns the maximum cost of a chat test case, including the control chats before it. */
+/** Returns the maximum cost of a chat test case. Before a group is called, each of its providers gets a "control" chat to show that it works. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   // Without the permission `spends`, no chat is sent.
   if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
@@ -64,7 +62,7 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
   if (node === undefined || requests === 0) return [{ requests, completions }];
   const nodeCount = probedNodes(ctx.cluster).length;
   const readsPerNode = readCountBeforeChat(ctx);
-  // `requests` includes the reads of all nodes. Only those of the test case's own node stay in the individual part.
+  // `requests` includes the reads of all nodes. The individual part keeps only the reads of the test case's own node.
   const individual = { requests: requests - (nodeCount - 1) * readsPerNode, completions };
   return nodeCount === 1 ? [individual] : [individual, costOfReads(nodeCount * readsPerNode, 'listings of all nodes')];
 }
@@ -73,15 +71,15 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
 const USUAL_PROVIDERS = 3;
 
 /**
- * Returns the estimated cost of one chat over a declared route. The second argument of `costOfChats` and `costOfReads` is a label. Costs with the same
- * label stand for the same requests, and are counted once, even across checks.
+ * Returns the estimated cost of one chat over a declared route. The text is a label: costs with the same label stand for the same requests,
+ * and are counted once, even across checks.
  */
 export const usualRouteChatCost = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
   costOfChats(1, `chat ${node} ${identity} ${route}`);
 
 /**
- * Returns the estimated cost of the listings and control chats before a rotation. The chat of a declared route to a single provider doubles
- * as that provider's control chat, so it gets the route's label. Only the remaining providers need extra chats.
+ * Returns the estimated cost of the listings and control chats before a rotation. If a provider has a declared route of its own, the chat of
+ * that route also serves as the control chat, so both costs get the same label. Only the remaining providers need extra chats.
  */
 export function usualControlChatsCost({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
   const singleProviderRoutes = cluster.routes

@@ -65,6 +65,7 @@ const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, C
   'manually-disabled': 'in-cooldown',
   'all-providers-failed': 'all-providers-failed',
   'upstream-failed': 'upstream-failed',
+  // `garbage` is the code for a response with an unusable body.
   'upstream-garbled': 'garbage',
   'upstream-rate-limited': 'rate-limited',
   'client-rate-limited': 'rate-limited',
@@ -74,8 +75,8 @@ const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, C
   garbage: 'garbage',
 };
 
-/** Returns the upstream that the balancer says served a response. A name that may be an alias of a declared node is left out. */
-function* servedData(ctx: CheckContext, { servedBy }: HttpResponse): Judging<Pick<Partial<ChatData>, 'servedRaw' | 'servedNode'>> {
+/** Returns the upstream that served a response, according to the balancer's header. A name that may be an alias of a declared node is left out. */
+function* upstreamDataOf(ctx: CheckContext, { servedBy }: HttpResponse): Judging<Pick<Partial<ChatData>, 'servedRaw' | 'servedNode'>> {
   if (servedBy === undefined) return {};
   if (servedBy.node !== undefined) return { servedRaw: servedBy.raw, servedNode: servedBy.node };
   const possibleNodeAliases = yield* knownMaybeNodes(ctx);
@@ -86,7 +87,7 @@ function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse):
   return {
     meaning: meaning.code,
     status: http.status,
-    ...(yield* servedData(ctx, http)),
+    ...(yield* upstreamDataOf(ctx, http)),
     ...omitUndefined({
       refusal: meaning.refusal,
       servedProvider: meaning.servedBy,
@@ -152,7 +153,7 @@ function compareWithExpectation(
   return { code: 'ok', reason: expect.prompt === undefined ? 'the chat completed as expected' : `the response was ${quoted(meaning)}` };
 }
 
-/** A node gives these responses on purpose. If a route expects a different rejection, that is an unmet expectation and not an outage. */
+/** A node gives these rejections on purpose. If a route expects one rejection and gets another, that is an unmet expectation and not an outage. */
 export const REJECTIONS: readonly ChatMeaning['code'][] = [
   'refused',
   'route-unknown',
@@ -165,7 +166,7 @@ const ANY_COMPLETION: Expectation = { status: 200 };
 
 /**
  * Sends a chat and judges it against a route's `expect`, except for the latency and token limits. By default any completion passes.
- * @param extra data that every result has
+ * @param extra data that is added to the result, whatever its status
  */
 export function* sendAndJudgeChat(
   ctx: CheckContext,

@@ -53,15 +53,15 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
   const applicableItems = memoizePerObject((ctx: CheckContext) =>
     items(ctx).filter(({ item }) => item.expect !== 'agree' || probedNodes(ctx.cluster).length > 1),
   );
-  const itemsById = memoizePerObject((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
+  const itemsById = memoizePerObject((ctx: CheckContext) => new Map(applicableItems(ctx).map((entry) => [entry.item.id, entry])));
 
-  // `sharedAcrossCases` caches by the given key, so each value is read once and each item is compared once for all test cases.
-  const readValue = sharedAcrossCases(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
+  // `sharedAcrossCases` caches a generator under the key that its first argument returns. So each value is read once for all test cases.
+  const readValue = sharedAcrossCases(({ node, subject: { item } }: ItemOnNode) => `${node}\n${item.id}`, itemValue);
   const compareAcrossNodes = sharedAcrossCases(
     ({ item }: AgreementItem) => item.id,
-    function* (ctx, subject) {
+    function* (ctx, agreementItem) {
       const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
-        return { node, read: yield* attempt(readValue(ctx, { node, subject })) };
+        return { node, read: yield* attempt(readValue(ctx, { node, subject: agreementItem })) };
       });
       return yield* comparisonOf(ctx, yield* together(reads));
     },
@@ -69,10 +69,10 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
 
   /** Evaluates one item on one node. The `part` of the test case is the item's id. */
   function* judgeItem({ node = '', part = '' }: TestCase, ctx: CheckContext): Judging<TestResult<AgreementKind>> {
-    const subject = itemsById(ctx).get(part);
-    if (subject === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
-    const { item } = subject;
-    const read = yield* attempt(readValue(ctx, { node, subject }));
+    const agreementItem = itemsById(ctx).get(part);
+    if (agreementItem === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
+    const { item } = agreementItem;
+    const read = yield* attempt(readValue(ctx, { node, subject: agreementItem }));
     // If the read failed, `verdict` holds the test result that says why.
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
     const { value, evidence } = read.value;
@@ -80,8 +80,8 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
     if (nodeValue.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
     if (item.expect === 'equal') return judgeAgainstExpected(nodeValue, toJson(item.value), 'declared');
-    if (item.expect === 'rows') return yield* judgeRows(ctx, subject, nodeValue);
-    return judgeAgainstMajority(nodeValue, yield* compareAcrossNodes(ctx, subject));
+    if (item.expect === 'rows') return yield* judgeRows(ctx, agreementItem, nodeValue);
+    return judgeAgainstMajority(nodeValue, yield* compareAcrossNodes(ctx, agreementItem));
   }
 
   return defineCheck({
@@ -106,7 +106,7 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
           part: item.id,
         })),
       ),
-    // The cost is counted once for each item: every node gets the request and a test of each global token, and MySQL may get 1 query.
+    // The test cases of one item share their cost. Every node gets 1 request for the item and 1 for each global token. MySQL may get 1 query.
     sharesCost: ({ part }) => part,
     worstCase: (_testCase, ctx) => ({
       requests: probedNodes(ctx.cluster).length * (1 + globalIdentities(ctx.cluster).length) + 1,

@@ -14,11 +14,11 @@ import { containsAll, structuralDiff } from './structural-diff.js';
 // declared nodes may turn out to be the same process.
 
 /**
- * Maps the nodes that share a process to the first of them in the cluster file. It sends nothing, and uses only what the check
- * `separate-processes` has found in this run. Nodes that are not in the map count as separate processes.
+ * Maps each node that shares a process with other nodes to the first node of that process. Nodes that are not in the map count as separate
+ * processes. No request is sent: the map is built from the responses that the check `separate-processes` got in this run.
  */
 const processByNode = sharedAcrossCases(
-  () => '',
+  () => '', // The cache key is constant, so the map is built once in a run.
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
     const states = yield* fromExistingResponses(ctx, (readOnlyCtx) => identifyNodeProcesses(readOnlyCtx, undefined));
     const firstNodeOfProcess = new Map<string, string>();
@@ -66,6 +66,7 @@ export interface NodeValue {
 
 /** Compares the values of the nodes, and ignores nodes that returned none. */
 export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
+  // A read has `ended` if it failed.
   const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
   const processOf = yield* processByNode(ctx, undefined);
   return compareValues(values, reads.length, processOf);
@@ -119,7 +120,8 @@ export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemVa
   const [largestGroup] = groups;
   if (groups.length === 1 || largestGroup === undefined)
     return pass(`${respondingCount} of ${probedCount} nodes respond and agree on ${item}`, evidence, { item });
-  if (largestGroup.processes * 2 <= comparison.processes) {
+  const hasMajority = largestGroup.processes * 2 > comparison.processes;
+  if (!hasMajority) {
     const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
     return fail('differs-no-majority', `the nodes differ on ${item}, and no value has a majority`, evidence, data);
   }

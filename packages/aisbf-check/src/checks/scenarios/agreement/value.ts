@@ -22,6 +22,7 @@ function applyProjection(json: unknown, item: AgreementItem['item'], evidence: r
   const projection = applyExpression(item.project, json);
   if ('value' in projection) return projection.value;
   const reason = `the projection of ${item.id} cannot be applied to the response: ${projection.error}`;
+  // `garbage` is the result code for a response with an unusable body.
   return end(fail('garbage', reason, evidence, { status: 200 }));
 }
 
@@ -48,8 +49,9 @@ export interface ItemOnNode {
 }
 
 /**
- * Returns a node's version. To avoid a false difference, it returns the declared release if the node may run a build of that release: the
- * version only has a suffix (`0.99.92.post1`), or both the node and the release are too old to report a version.
+ * Returns a node's version. In 2 cases it returns the declared release instead, to avoid reporting a false difference:
+ * - The node's version is the declared release plus a suffix, such as `0.99.92.post1`.
+ * - The node has no version endpoint, and the declared release is too old to have one.
  */
 function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
@@ -62,10 +64,10 @@ function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: Agreeme
 }
 
 /** Reads an item from one node and returns the value to compare. Ends the test case if the node does not return it. */
-export function* itemValue(ctx: CheckContext, { node, subject }: ItemOnNode): Judging<Reading<Json>> {
-  const bearer = yield* bearerOf(ctx, node, subject);
-  const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(subject) });
-  if (subject.endpoint === 'version') return yield* readVersion(ctx, request, subject);
-  const { value, evidence } = yield* fetchJsonBody(ctx, request, subject.endpoint);
-  return { value: applyProjection(value, subject.item, evidence), evidence };
+export function* itemValue(ctx: CheckContext, { node, subject: agreementItem }: ItemOnNode): Judging<Reading<Json>> {
+  const bearer = yield* bearerOf(ctx, node, agreementItem);
+  const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });
+  if (agreementItem.endpoint === 'version') return yield* readVersion(ctx, request, agreementItem);
+  const { value, evidence } = yield* fetchJsonBody(ctx, request, agreementItem.endpoint);
+  return { value: applyProjection(value, agreementItem.item, evidence), evidence };
 }
