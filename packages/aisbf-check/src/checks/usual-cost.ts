@@ -2,8 +2,9 @@
  * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is far
  * below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
  *
- * `costOfReads(n)` stands for n plain requests and `costOfChats(n)` for n chats. Costs with the same label (the second argument) are counted once.
- * A test case's `part` says which of its check's tests it is.
+ * `costOfReads(n)` stands for n requests other than chats, and `costOfChats(n)` for n chats. Their optional second argument is a label.
+ * Several test cases may share a request, so costs with the same label are counted once.
+ * A check may have several kinds of test cases. The field `part` names the kind.
  */
 
 import { SPECS_CHECK } from '../model/spec.js';
@@ -30,7 +31,7 @@ import { runnableTest } from './specs/check.js';
 
 type Estimate = (testCase: TestCase, ctx: CheckContext) => readonly CostPart[];
 
-/** Nodes are watched only for what is left of `observeMs` after the other probes, which is about this share of it. */
+/** The check `node-health` watches the nodes until `observeMs` is over. The other probes come first, and leave about this share of the time. */
 const WATCHED_SHARE = 2 / 3;
 
 const noRequests: Estimate = () => [];
@@ -44,26 +45,32 @@ const ifSpending =
 const mayWrite = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
 
 /** Estimates this many requests, but only if the run may change the cluster's data. */
-const ifChanging =
+const readsIfChangesAllowed =
   (requests: number): Estimate =>
   (_testCase, ctx) =>
     mayWrite(ctx) && whyChangesAreForbidden(ctx) === undefined ? [costOfReads(requests)] : [];
 
-const tokenProbes = (node: string | undefined, ctx: CheckContext): CostPart =>
+const tokenProbeCost = (node: string | undefined, ctx: CheckContext): CostPart =>
   costOfReads(globalIdentities(ctx.cluster).length, `tokens ${node}`);
-const connections = (node: string, ctx: CheckContext): CostPart => costOfReads(connectionRequests(ctx, node).length, `connections ${node}`);
-const throughBalancer = (ctx: CheckContext): CostPart => costOfReads(balancerRootRequests(ctx).length, 'balancer roots');
+const connectionCost = (node: string, ctx: CheckContext): CostPart =>
+  costOfReads(connectionRequests(ctx, node).length, `connections ${node}`);
+const balancerRootCost = (ctx: CheckContext): CostPart => costOfReads(balancerRootRequests(ctx).length, 'balancer roots');
 
-/** Estimates a test case that reads one listing. The root page and the version are free, because detecting the release has requested them. */
-const listing: Estimate = ({ node, part = '' }, ctx) => {
-  const isOpen = part === 'models' || part === 'models-v1';
-  if (part === 'root' || part === 'version' || (!isOpen && globalIdentities(ctx.cluster).length === 0)) return [];
-  return [tokenProbes(node, ctx), costOfReads(1, `${part} ${node}`)];
+/**
+ * Estimates a test case that reads one endpoint of a node, such as the list of models.
+ * The root page and the version cost nothing, because the run has already requested them to detect the AISBF release.
+ */
+const endpointRead: Estimate = ({ node, part = '' }, ctx) => {
+  const isPublic = part === 'models' || part === 'models-v1';
+  const isAlreadyRequested = part === 'root' || part === 'version';
+  const lacksToken = !isPublic && globalIdentities(ctx.cluster).length === 0;
+  if (isAlreadyRequested || lacksToken) return [];
+  return [tokenProbeCost(node, ctx), costOfReads(1, `${part} ${node}`)];
 };
 
 const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
-  if (part === undefined) return [tokenProbes(node, ctx)];
-  if (part === 'connections') return [connections(node, ctx)];
+  if (part === undefined) return [tokenProbeCost(node, ctx)];
+  if (part === 'connections') return [connectionCost(node, ctx)];
   const isWatched = isEffectAllowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
   return [
     costOfReads(userIdentities(ctx.cluster).length > 0 ? WORKER_CONNECTIONS : 0),
@@ -72,7 +79,7 @@ const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
   ];
 };
 
-/** The check `auth-matrix` sends every request of the check `identities` too. They are counted twice, which is about 3% of a run. */
+/** Estimates the check `identities`. The check `auth-matrix` shares these requests, so they are counted twice. That adds about 3% to a run. */
 const identities: Estimate = ({ node, part }) => {
   const isFree = node === undefined || part === 'no-token' || part === 'environment';
   return isFree ? [] : [costOfReads(1)];
@@ -81,16 +88,20 @@ const identities: Estimate = ({ node, part }) => {
 const routeChat: Estimate = (testCase, ctx) => {
   const { node, route } = testCase;
   const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
-  // Before a rotation or an autoselect is called, direct control chats test its providers.
+  // A rotation or an autoselect chooses among providers. Each of those providers first gets a direct chat as a control.
   const needsControls = node !== undefined && model !== undefined && providerRoutingKind(model) !== 'direct';
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
 const privateResponses: Estimate = ({ part }, ctx) => {
+  // In a `kept` round, the requests are sent one after another. In a `concurrent` round, they overlap.
   const kind = part === 'kept' ? 'kept' : 'concurrent';
   return [
-    throughBalancer(ctx),
-    ...protectedPaths(ctx).map((subject) => costOfReads(sendingOrderOf(kind, protectedPathRound(ctx, kind, subject)).length)),
+    balancerRootCost(ctx),
+    ...protectedPaths(ctx).map((path) => {
+      const round = protectedPathRound(ctx, kind, path);
+      return costOfReads(sendingOrderOf(kind, round).length);
+    }),
   ];
 };
 
@@ -102,33 +113,36 @@ const specs: Estimate = (testCase, ctx) => {
 /** The estimate of each built-in check, by its id. */
 const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-health': nodeHealth,
-  'node-models': listing,
+  'node-models': endpointRead,
   'clock-skew': noRequests,
   tls: noRequests,
   'separate-processes': () => [costOfReads(CONNECTIONS.usual)],
   identities,
   'auth-matrix': () => [costOfReads(1)],
-  // The canary token is tried after each of its 4 changes.
-  revocation: ifChanging(4),
-  // A node gets one login, and the sessions of up to 3 nodes.
+  // A test token is changed 4 times, and is tried after each change.
+  revocation: readsIfChangesAllowed(4),
+  // The part `login` sends 1 request. The part `honoured` sends a node the sessions that up to 3 nodes created.
   'dashboard-session': ({ part }, { cluster }) => [costOfReads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)],
-  'same-inventory': listing,
-  'same-version': listing,
+  'same-inventory': endpointRead,
+  'same-version': endpointRead,
   consistency: () => [costOfReads(1)],
   'database-state': noRequests,
   'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [costOfReads(1)] : []),
   'migration-level': noRequests,
   'same-user-config': () => [costOfReads(1)],
   // A node gets 3 reloads, and 2 listings that show the change.
-  'config-convergence': ifChanging(5),
+  'config-convergence': readsIfChangesAllowed(5),
   'redis-health': noRequests,
-  // The write is a chat of `route-matrix`, and the read repeats it on another node.
+  // The part `read` repeats a chat on another node. The first chat is counted under `route-matrix`.
   'shared-cache': ifSpending(({ part }) => (part === 'read' ? [costOfChats(1)] : [])),
+  // Every part other than `declared` and `strays` is the name of a neighbouring environment, which gets 1 read and 1 chat.
   'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [costOfReads(1), costOfChats(1)])),
   // The test cases without a node compare chats of other checks.
   isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [costOfChats(concurrentClients(ctx).length * CHATS_PER_CLIENT)])),
   'balancer-parity': ({ node }, ctx) =>
-    node === undefined ? [throughBalancer(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length)] : [connections(node, ctx)],
+    node === undefined
+      ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length)]
+      : [connectionCost(node, ctx)],
   'private-responses': privateResponses,
   'request-size': () => [costOfReads(1)],
   'cross-origin': () => [costOfReads(1)],
@@ -140,6 +154,6 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   [SPECS_CHECK]: specs,
 };
 
-/** Returns the usual cost of a test case. Undefined if its check sends about its upper bound, or is a user's own check with only a bound. */
+/** Returns the usual cost of a test case. Returns undefined for custom checks, and for checks whose usual cost is close to their upper bound. */
 export const usualCostOf = (testCase: TestCase, ctx: CheckContext): readonly CostPart[] | undefined =>
   Object.hasOwn(ESTIMATES, testCase.check) ? ESTIMATES[testCase.check]?.(testCase, ctx) : undefined;

@@ -2,10 +2,11 @@
 export interface SpreadLimitKind {
   readonly code: 'limit-tighter' | 'limit-not-in-force' | 'limit-counted-otherwise' | 'not-declared';
   readonly data: {
-    /** Whether the limit is counted per node or per cluster: as declared, and as observed. Null if the observation fits neither. */
+    /** How the limit is counted according to the cluster file. */
     readonly declared: 'node' | 'cluster';
+    /** How the limit is really counted. Null if the responses fit neither way of counting. */
     readonly counted: 'node' | 'cluster' | null;
-    /** The declared limit. */
+    /** The declared limit allows this many requests in `windowSeconds`. */
     readonly requests: number;
     readonly windowSeconds: number;
     /** The number of rejected requests (`refused`) and of all requests (`of`), in total and by node. */

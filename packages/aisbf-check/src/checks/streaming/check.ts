@@ -9,8 +9,8 @@ import { streamPairs } from './pairs.js';
 import { MAX_TRIES } from './streams.js';
 
 const CHECK = 'streaming';
-/** The assumed maximum number of providers in a rotation. Before the stream, a direct chat tests each of them. */
-const MAX_MEMBERS = 16;
+/** A rotation is assumed to have at most this many providers. Each provider is tested with a direct chat before the rotation is streamed. */
+const MAX_PROVIDERS_PER_ROTATION = 16;
 
 /** Streams a chat over each suitable route, and checks that its chunks are complete and that no proxy buffers them. */
 export const streaming: Check<StreamingKind> = defineCheck({
@@ -25,6 +25,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
       ? `needs a route that streams, or a direct route to a provider; ${declarationHint('streaming')}`
       : undefined;
   },
+  // The check needs the permission to send chats, which cost money.
   needs: () => [['spends']],
   // The test cases: each pair of route and identity on each node, and through the balancer (`cluster.entry`) if there is one.
   cells(ctx) {
@@ -38,13 +39,16 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
     const isThroughBalancer = testCase.node === undefined;
     // A stream through the balancer is first sent to every node.
-    const nodes = isThroughBalancer ? probedNodes(ctx.cluster).length : 1;
-    const directChats = modelKind === 'provider' ? 1 : MAX_MEMBERS;
-    const chatsPerNode = 1 + directChats;
+    const nodeCount = isThroughBalancer ? probedNodes(ctx.cluster).length : 1;
+    const directChats = modelKind === 'provider' ? 1 : MAX_PROVIDERS_PER_ROTATION;
+    // Each node gets the direct chats and 1 stream.
+    const chatsPerNode = directChats + 1;
+    // A stream is sent up to `MAX_TRIES` times. The first try on a node is already part of `chatsPerNode`.
     const furtherStreams = isThroughBalancer ? MAX_TRIES : MAX_TRIES - 1;
-    const completions = chatsPerNode * nodes + furtherStreams;
+    const completions = chatsPerNode * nodeCount + furtherStreams;
     return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
   },
+  // The same cost as `worstCase`, but with the reads that several test cases share listed separately.
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(streaming.worstCase(testCase, ctx), testCase, ctx),
   *judge(testCase, ctx) {
     return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');

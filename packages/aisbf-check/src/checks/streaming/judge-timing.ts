@@ -20,27 +20,33 @@ import {
   type StreamTiming,
 } from './timing.js';
 
-// Detects buffering by comparing "spreads": the time between the first and the last chunk of a stream. A buffered stream has a spread near
-// zero. `spreads` maps each node to its spread, and a test case without a node goes through the balancer.
+// Detects buffering by comparing "spreads". The spread of a stream is the time between its first and its last chunk, and is near zero if
+// the stream was buffered. A test case without a node goes through the balancer.
 
-const compare = ({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): Comparison =>
-  node === undefined ? compareBalancer(spreads, done) : compareNode(node, spreads, done);
+const compare = ({ node }: TestCase, spreadByNode: ReadonlyMap<string, number>, streams: readonly StreamTiming[]): Comparison =>
+  node === undefined ? compareBalancer(spreadByNode, streams) : compareNode(node, spreadByNode, streams);
 
-function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, done: readonly StreamTiming[]): Judging<Comparison> {
-  return compare(testCase, yield* longestSpreadByNode(ctx, chat), done);
+function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, streams: readonly StreamTiming[]): Judging<Comparison> {
+  return compare(testCase, yield* longestSpreadByNode(ctx, chat), streams);
 }
 
 /** A node is compared with at most this many other nodes. */
-const MAX_OTHERS = 2;
+const MAX_REFERENCE_NODES = 2;
 
 /**
- * Returns the nodes to compare suspect streams with: for the balancer those that served them, for a node other nodes.
- * @param spreads for each node, the time between the first and the last chunk of its stream
+ * Returns the nodes whose streams serve as a reference. The balancer is compared with the nodes that served its streams. A node is compared
+ * with other nodes.
  */
-function referenceNodes({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly StreamTiming[]): readonly string[] {
-  const unbuffered = [...spreads].filter(([other, spread]) => other !== node && spread >= MIN_UNBUFFERED_SPREAD_MS).map(([other]) => other);
-  if (node !== undefined) return unbuffered.slice(0, MAX_OTHERS);
-  const served = new Set(done.map(({ http }) => http.servedBy?.node));
+function referenceNodes(
+  { node }: TestCase,
+  spreadByNode: ReadonlyMap<string, number>,
+  streams: readonly StreamTiming[],
+): readonly string[] {
+  const unbuffered = [...spreadByNode]
+    .filter(([other, spread]) => other !== node && spread >= MIN_UNBUFFERED_SPREAD_MS)
+    .map(([other]) => other);
+  if (node !== undefined) return unbuffered.slice(0, MAX_REFERENCE_NODES);
+  const served = new Set(streams.map(({ http }) => http.servedBy?.node));
   // If the balancer did not name the node of some stream, any node may have served it.
   return served.has(undefined) ? unbuffered : unbuffered.filter((other) => served.has(other));
 }
@@ -50,34 +56,37 @@ interface ConfirmedComparison extends Comparison {
   readonly notSent?: readonly string[];
 }
 
-/** Repeats the comparison with several streams of each reference node, so that no result rests on one sample. Undefined if they did not complete. */
+/**
+ * Repeats the comparison with several streams from each reference node, so that the result does not depend on a single sample.
+ * Returns undefined if no reference node completed its streams.
+ */
 function* confirmComparison(
   ctx: CheckContext,
   testCase: TestCase,
   chat: Chat,
-  done: readonly StreamTiming[],
+  streams: readonly StreamTiming[],
 ): Judging<ConfirmedComparison | undefined> {
-  const others = referenceNodes(testCase, yield* longestSpreadByNode(ctx, chat), done);
-  const steady = yield* shortestSpreadByNode(ctx, chat, others);
-  if (steady.size === 0) return undefined;
-  const spreads = new Map([...steady].map(([node, { spreadMs }]) => [node, spreadMs]));
-  return { ...compare(testCase, spreads, done), notSent: [...steady.values()].flatMap(({ notSent }) => notSent) };
+  const references = referenceNodes(testCase, yield* longestSpreadByNode(ctx, chat), streams);
+  const shortestByNode = yield* shortestSpreadByNode(ctx, chat, references);
+  if (shortestByNode.size === 0) return undefined;
+  const spreads = new Map([...shortestByNode].map(([node, { spreadMs }]) => [node, spreadMs]));
+  return { ...compare(testCase, spreads, streams), notSent: [...shortestByNode.values()].flatMap(({ notSent }) => notSent) };
 }
 
 /** Returns the other routes whose streams can show whether the balancer buffers. Buffering affects all routes alike. */
 const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCase): Judging<readonly string[]> =>
   fromExistingResponses(ctx, function* (readOnlyCtx) {
-    const others = streamPairs(ctx).filter((pair) => pair.route !== route || pair.identity !== identity);
+    const otherPairs = streamPairs(ctx).filter((pair) => pair.route !== route || pair.identity !== identity);
     const routes = yield* together(
-      others.map(function* (pair): Judging<readonly string[]> {
+      otherPairs.map(function* (pair): Judging<readonly string[]> {
         const testCase: TestCase = { check, ...pair, entry: 'balancer' };
-        const subject = routeAndChatOf(readOnlyCtx, testCase);
-        if (subject === undefined) return [];
-        const chat = asStream(subject);
+        const routeAndChat = routeAndChatOf(readOnlyCtx, testCase);
+        if (routeAndChat === undefined) return [];
+        const chat = asStream(routeAndChat);
         const streams = yield* attempt(streamThroughBalancer(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
-        const { elsewhereMs } = yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done);
-        return elsewhereMs === undefined ? [] : [pair.route];
+        const { elsewhereMs: referenceSpreadMs } = yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done);
+        return referenceSpreadMs === undefined ? [] : [pair.route];
       }),
     );
     return routes.flat();
@@ -88,19 +97,22 @@ export function* judgeTiming(
   ctx: CheckContext,
   testCase: TestCase,
   chat: Chat,
-  done: readonly StreamTiming[],
+  streams: readonly StreamTiming[],
 ): Judging<TestResult<StreamingKind>> {
-  const first = yield* comparisonOf(ctx, testCase, chat, done);
+  const firstComparison = yield* comparisonOf(ctx, testCase, chat, streams);
   // `isHeld` means that the streams look buffered. Such a suspicion is confirmed with more streams.
-  const confirmed: ConfirmedComparison | undefined = first.isHeld ? yield* confirmComparison(ctx, testCase, chat, done) : first;
-  const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? first;
-  const evidence = [...done.map(({ question: request }) => request.key), ...notSent];
-  const spreadMs = longestSpreadMs(done);
-  const longest = done.find((one) => one.spreadMs === spreadMs);
+  const confirmed: ConfirmedComparison | undefined = firstComparison.isHeld
+    ? yield* confirmComparison(ctx, testCase, chat, streams)
+    : firstComparison;
+  // `elsewhereMs` is the spread on the reference nodes.
+  const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? firstComparison;
+  const evidence = [...streams.map(({ question: request }) => request.key), ...notSent];
+  const spreadMs = longestSpreadMs(streams);
+  const longest = streams.find((one) => one.spreadMs === spreadMs);
   const { pieces = 0, firstMs = 0, maxGapMs = 0 } = longest ?? {};
   const servedNode = longest?.http.servedBy?.node;
   const data = {
-    tries: done.length,
+    tries: streams.length,
     pieces,
     firstMs,
     maxGapMs,
@@ -114,14 +126,14 @@ export function* judgeTiming(
     });
   if (isHeld) {
     const where = testCase.node === undefined ? 'directly from the nodes' : 'from other nodes';
-    const reason = `all chunks arrive within ${spreadMs} ms in ${done.length} streams, but over ${elsewhereMs} ms ${where}`;
+    const reason = `all chunks arrive within ${spreadMs} ms in ${streams.length} streams, but over ${elsewhereMs} ms ${where}`;
     return fail('buffered', reason, evidence, data);
   }
-  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !done.some(arrivedGradually);
+  const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !streams.some(arrivedGradually);
   if (isBalancerUndecided) {
-    const others = yield* conclusiveRoutes(ctx, testCase);
-    if (others.length > 0)
-      return pass(`complete and in order; buffering in the balancer is judged by ${others.join(', ')}`, evidence, data);
+    const otherRoutes = yield* conclusiveRoutes(ctx, testCase);
+    if (otherRoutes.length > 0)
+      return pass(`complete and in order; buffering in the balancer is judged by ${otherRoutes.join(', ')}`, evidence, data);
     const reason = 'the stream also arrives in one chunk directly from the nodes, so buffering cannot be proven';
     return notApplicable('not-declared', reason, evidence, { ...data, because: 'one-piece' });
   }

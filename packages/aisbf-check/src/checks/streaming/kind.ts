@@ -18,7 +18,7 @@ export interface StreamingKind {
     readonly spreadMs: number;
     /** The longest wait between two chunks. */
     readonly maxGapMs: number;
-    /** The `spreadMs` of the same stream on other nodes or, for the balancer, directly from the nodes. */
+    /** The `spreadMs` that this stream was compared with. It was measured on the other nodes, or on any node if the balancer is tested. */
     readonly elsewhereMs: number;
   };
 }

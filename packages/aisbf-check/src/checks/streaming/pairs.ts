@@ -9,21 +9,21 @@ export interface StreamPair {
 }
 
 /**
- * Returns the identities that stream over a route. With `expect.streaming: true`, all of them do. If that key is absent and the route leads
- * directly to a provider, one does. Otherwise none does.
+ * Returns the identities that send a stream over a route. A route with `expect.streaming: true` is streamed by all its identities.
+ * A route without that setting is streamed by one identity, and only if the route leads directly to a provider.
  */
-function streamers(ctx: CheckContext, { model, identities, expect }: Route): readonly string[] {
+function streamingIdentities(ctx: CheckContext, { model, identities, expect }: Route): readonly string[] {
   if (expect.status !== 200) return [];
   if (expect.streaming === true) return identities;
   const parsed = ctx.contract.parseModel(model);
   if (expect.streaming === false || parsed?.kind !== 'provider') return [];
-  const firstAble = identities.find((id) => {
+  const firstWithAccess = identities.find((id) => {
     const identity = identityOf(ctx.cluster, id);
     return identity !== undefined && ctx.contract.chatTarget(parsed, identity) !== undefined;
   });
-  return firstAble === undefined ? [] : [firstAble];
+  return firstWithAccess === undefined ? [] : [firstWithAccess];
 }
 
 /** Returns every pair of route and identity for which a stream is tested. */
 export const streamPairs = (ctx: CheckContext): readonly StreamPair[] =>
-  ctx.cluster.routes.flatMap((route) => streamers(ctx, route).map((identity) => ({ identity, route: route.id })));
+  ctx.cluster.routes.flatMap((route) => streamingIdentities(ctx, route).map((identity) => ({ identity, route: route.id })));

@@ -17,8 +17,8 @@ import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type Stream
 // Sends streamed chats and measures their "spread": the time from the first chunk to the last. A buffered stream has a spread near zero.
 
 /**
- * A stream whose chunks arrive all at once is sent up to this many times. A buffering proxy affects every try, whereas a stall of this
- * process affects only an occasional one.
+ * A stream whose chunks arrive all at once is sent up to this many times. A buffering proxy affects every try. A brief stall of this
+ * process looks like buffering too, but rarely affects every try.
  */
 export const MAX_TRIES = 3;
 
@@ -60,16 +60,19 @@ function* sendStreams(
   return { done };
 }
 
-const chatName = ({ identity, model }: Chat): string => JSON.stringify([identity.id, model]);
+const chatKey = ({ identity, model }: Chat): string => JSON.stringify([identity.id, model]);
 
 interface ThroughNode {
   readonly node: string;
   readonly chat: Chat;
 }
 
-/** Streams a chat through one node, and repeats it while it looks buffered. Other nodes get nothing, as their providers are not verified. */
+/**
+ * Streams a chat through one node, and repeats the stream while it looks buffered.
+ * `sharedAcrossCases(keyOf, generator)` runs the generator once for each key, and gives all test cases the same result.
+ */
 export const streamThroughNode = sharedAcrossCases(
-  ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
+  ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
     const to = toNode(node);
     const { question: request } = yield* tryChat(ctx, { to, chat });
@@ -78,7 +81,7 @@ export const streamThroughNode = sharedAcrossCases(
 );
 
 /** Streams a chat through every node, and returns the longest spread of each node that completed a stream. */
-const spreads = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
+const measureLongestSpreads = sharedAcrossCases(chatKey, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   const streams = yield* together(nodes.map((node) => attempt(streamThroughNode(ctx, { node, chat }))));
   return new Map(
@@ -93,20 +96,20 @@ const spreads = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging
 
 /** Returns each node's longest spread from the streams that were already sent. Omits nodes without a completed stream. */
 export const longestSpreadByNode = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
-  fromExistingResponses(ctx, (readOnlyCtx) => spreads(readOnlyCtx, chat));
+  fromExistingResponses(ctx, (readOnlyCtx) => measureLongestSpreads(readOnlyCtx, chat));
 
 /** The shortest spread among a node's streams. */
 export interface SteadySpread {
   readonly spreadMs: number;
-  /** The keys of streams that were not sent, because the run ended early or an earlier version needed fewer. */
+  /** The request keys of the streams that were not sent. The run ended early, or an earlier version of this tool sent fewer streams. */
   readonly notSent: readonly string[];
 }
 
 const wasNotSent = (result: TestResult<ChatKind> | undefined): boolean => result?.data.because === 'not-asked';
 
 /** Sends all {@link MAX_TRIES} streams to a node and returns the shortest spread. Returns undefined if one of them did not complete. */
-const steadySpread = sharedAcrossCases(
-  ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
+const measureShortestSpread = sharedAcrossCases(
+  ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
   function* (ctx, { node, chat }): Judging<SteadySpread | undefined> {
     const to = toNode(node);
     const { question: request } = yield* tryChat(ctx, { to, chat });
@@ -123,19 +126,20 @@ const steadySpread = sharedAcrossCases(
  * hardly all of them.
  */
 export function* shortestSpreadByNode(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {
-  const spreads = yield* together(nodes.map((node) => attempt(steadySpread(ctx, { node, chat }))));
+  const spreads = yield* together(nodes.map((node) => attempt(measureShortestSpread(ctx, { node, chat }))));
   return new Map(
     spreads.flatMap((spread, index) => {
       const node = nodes[index];
-      return node === undefined || spread.kind === 'ended' || spread.value === undefined ? [] : [[node, spread.value] as const];
+      if (node === undefined || spread.kind === 'ended' || spread.value === undefined) return [];
+      return [[node, spread.value] as const];
     }),
   );
 }
 
 /** Streams a chat through the balancer, after it was streamed directly from every node. */
-export const streamThroughBalancer = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<Streams> {
+export const streamThroughBalancer = sharedAcrossCases(chatKey, function* (ctx, chat: Chat): Judging<Streams> {
   const first = yield* sendThroughBalancer(ctx, chat);
-  const direct = yield* longestSpreadByNode(ctx, chat);
-  const looksBuffered = (done: readonly StreamTiming[]): boolean => compareBalancer(direct, done).isHeld;
+  const spreadByNode = yield* longestSpreadByNode(ctx, chat);
+  const looksBuffered = (done: readonly StreamTiming[]): boolean => compareBalancer(spreadByNode, done).isHeld;
   return yield* sendStreams(ctx, { kind: 'balancer' }, chat, first, looksBuffered);
 });

@@ -30,7 +30,7 @@ function nextToExpire(chain: readonly Certificate[], nowMs: number): Certificate
 const describeCertificate = (certificate: Certificate, leaf: Certificate): string =>
   certificate === leaf ? 'its certificate' : `an issuing certificate (${certificate.subject})`;
 
-/** Returns the expired certificate, if any. An issuing certificate counts only if OpenSSL rejected the chain as expired. */
+/** Returns the expired certificate, if any. An issuing certificate counts only if OpenSSL's error code (`untrusted`) reports an expiry. */
 function findExpired({ chain, untrusted }: TlsResponse, leaf: Certificate, nowMs: number): Certificate | undefined {
   if (untrusted === 'CERT_HAS_EXPIRED') return chain.find((certificate) => hasExpired(certificate, nowMs)) ?? leaf;
   return hasExpired(leaf, nowMs) ? leaf : undefined;

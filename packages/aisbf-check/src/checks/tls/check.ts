@@ -12,19 +12,16 @@ import type { TlsKind } from './kind.js';
 import { judgeTlsVersion } from './offer.js';
 
 const CHECK = 'tls';
-/**
- * Labels the test cases that compare the TLS version which a node offers with that of the other nodes. The label goes into the field `part`.
- * All other test cases check a certificate.
- */
-const OFFER = 'offer';
+/** The test cases that compare TLS versions have this label in their field `part`. All other test cases check a certificate. */
+const VERSION_PART = 'offer';
 
-const isOffer = ({ node, part }: TestCase): boolean => node !== undefined && part === OFFER;
+const isVersionCase = ({ node, part }: TestCase): boolean => node !== undefined && part === VERSION_PART;
 
 /** Returns the test cases that compare TLS versions. They need at least 2 nodes, and at least 1 that is probed over https. */
-function offerCases({ cluster }: CheckContext): readonly TestCase[] {
+function versionCases({ cluster }: CheckContext): readonly TestCase[] {
   const nodes = probedNodes(cluster);
   if (nodes.length < 2 || httpsNodes(cluster).length === 0) return [];
-  return nodes.map(({ id }) => ({ check: CHECK, node: id, part: OFFER }));
+  return nodes.map(({ id }) => ({ check: CHECK, node: id, part: VERSION_PART }));
 }
 
 function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
@@ -46,12 +43,13 @@ export const tls: Check<TlsKind> = defineCheck({
   notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
   // No permission is needed.
   needs: () => [[]],
+  // Lists the test cases.
   cells(ctx) {
     const certificateCases = httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) }));
-    return [...certificateCases, ...offerCases(ctx)];
+    return [...certificateCases, ...versionCases(ctx)];
   },
-  // All comparisons use the same handshakes, so a plan counts those once.
-  sharesCost: (testCase) => (isOffer(testCase) ? OFFER : undefined),
-  worstCase: (testCase, ctx) => ({ requests: isOffer(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
-  judge: (testCase, ctx) => (isOffer(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
+  // All version test cases use the same handshakes. The common label makes the cost estimate count these handshakes once.
+  sharesCost: (testCase) => (isVersionCase(testCase) ? VERSION_PART : undefined),
+  worstCase: (testCase, ctx) => ({ requests: isVersionCase(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
+  judge: (testCase, ctx) => (isVersionCase(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
 });

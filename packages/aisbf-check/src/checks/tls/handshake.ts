@@ -19,5 +19,6 @@ export function* handshake(request: TlsRequest): Judging<Handshake> {
   if (noResponse !== undefined) end(noResponse);
   if (outcome.kind === 'answered' && outcome.answer.kind === 'tls') return { answer: outcome.answer, observation };
   const reason = `${request.key} did not end in a handshake`;
+  // `foreign-answer` means that the response is of another kind than the request.
   return end(unknown('inconclusive', reason, [request.key], { because: 'foreign-answer' }));
 }

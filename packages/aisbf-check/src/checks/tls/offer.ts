@@ -32,14 +32,15 @@ const groupNodesByVersion = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<readonly Group[]> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-    const offers = yield* together(nodes.map((node) => attempt(tlsVersionOf(ctx, node))));
+    const versionAttempts = yield* together(nodes.map((node) => attempt(tlsVersionOf(ctx, node))));
     const nodesByVersion = new Map<string, string[]>();
     for (const [index, node] of nodes.entries()) {
-      const offer = offers[index];
-      if (offer?.kind !== 'value') continue;
-      const group = nodesByVersion.get(offer.value) ?? [];
+      const versionAttempt = versionAttempts[index];
+      // A node is left out if its version could not be determined.
+      if (versionAttempt?.kind !== 'value') continue;
+      const group = nodesByVersion.get(versionAttempt.value) ?? [];
       group.push(node);
-      nodesByVersion.set(offer.value, group);
+      nodesByVersion.set(versionAttempt.value, group);
     }
     return [...nodesByVersion].map(([value, group]) => ({ value, nodes: group })).toSorted((a, b) => b.nodes.length - a.nodes.length);
   },
@@ -48,20 +49,25 @@ const groupNodesByVersion = sharedAcrossCases(
 /** Judges whether a node offers the same TLS version as most nodes, so that a client can connect to whichever node the balancer picks. */
 export function* judgeTlsVersion(ctx: CheckContext, node: string): Judging<TestResult<TlsKind>> {
   const groups = yield* groupNodesByVersion(ctx, undefined);
-  const value = yield* tlsVersionOf(ctx, node);
+  const version = yield* tlsVersionOf(ctx, node);
   const evidence = httpsNodes(ctx.cluster).map((id) => tlsRequest(toNode(id)).key);
-  const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  if (count < 2)
+  const nodeCount = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  if (nodeCount < 2)
     return unknown('inconclusive', `only the TLS version of ${node} is known, so there is nothing to compare`, evidence, {
       because: 'nobody-to-compare-with',
     });
   const [largest] = groups;
-  if (largest === undefined || groups.length === 1) return pass(`${count} nodes offer ${value}`, evidence, { value });
-  const tie = largest.nodes.length * 2 <= count;
-  if (!tie && value === largest.value) return pass(`${node} offers ${value}, as most nodes do`, evidence, { value });
+  if (largest === undefined || groups.length === 1) return pass(`${nodeCount} nodes offer ${version}`, evidence, { value: version });
+  const lacksMajority = largest.nodes.length * 2 <= nodeCount;
+  if (!lacksMajority && version === largest.value) return pass(`${node} offers ${version}, as most nodes do`, evidence, { value: version });
   const describeGroup = (group: Group): string => `${group.value}: ${group.nodes.join(', ')}`;
-  const reason = tie
+  const reason = lacksMajority
     ? `the nodes differ in what they offer (${groups.map(describeGroup).join('; ')})`
-    : `${node} offers ${value} where ${largest.nodes.join(', ')} offer ${largest.value}`;
-  return fail('tls-differs', reason, evidence, { value, majority: tie ? null : largest.value, tie, groups });
+    : `${node} offers ${version} where ${largest.nodes.join(', ')} offer ${largest.value}`;
+  return fail('tls-differs', reason, evidence, {
+    value: version,
+    majority: lacksMajority ? null : largest.value,
+    tie: lacksMajority,
+    groups,
+  });
 }

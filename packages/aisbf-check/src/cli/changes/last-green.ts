@@ -8,10 +8,9 @@ import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
 import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
 
-// Finds the last "green" run, one that exited 0, among the stored run records. A run's scope is a text that names what the run was limited
-// to, such as some checks or nodes.
+// Finds the last "green" run, which is a run that exited 0, among the stored run records.
 
-/** The scope of a run that covered the whole cluster. */
+/** `scopeOf` describes the filters of a run as text, such as the selected checks or nodes. A run without filters has this scope. */
 const FULL_SCOPE = '';
 
 /** A folder of earlier run records, and the checks that evaluate them. */
@@ -21,7 +20,7 @@ export interface RunArchive {
   readonly checks: readonly Check[];
 }
 
-/** This cache file lists the runs that did not exit 0, one per line. Without it, each run in an incident would re-evaluate all earlier ones. */
+/** This file lists the runs that did not exit 0, one per line. It saves each new run from evaluating the same failed runs again. */
 const NOT_GREEN_CACHE_FILE = '.not-green';
 
 const cacheKeyOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
@@ -42,25 +41,26 @@ export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: RunAr
 }
 
 /**
- * Returns the last green run: the newest earlier run that exited 0 and covered either the whole cluster or the same selection as this run.
+ * Returns the newest run before `started` that exited 0. That run must have had no filters, or the same filters as `started`.
  *
  * @param limit the maximum number of records to evaluate; runs in the cache file do not count
  */
 export async function lastGreenBefore(started: RunStarted, archive: RunArchive, limit: number): Promise<Assessment | undefined> {
-  const covers = (run: Narrowed): boolean => [FULL_SCOPE, scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
-  // A record may be merged from several shards or vantage points (machines). Its first line then describes only the first of them, so this
-  // preselection ignores both fields.
-  const mayCover = ({ shard: _, vantage: __, ...start }: RunStarted): boolean => covers(start);
+  const hasMatchingScope = (run: Narrowed): boolean =>
+    [FULL_SCOPE, scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
+  // A record may be merged from partial runs, each with its own `shard` or `vantage` (the machine that it ran on). The first line of such a
+  // record describes only the first partial run, so both fields are ignored until the whole record has been read.
+  const mayHaveMatchingScope = ({ shard: _, vantage: __, ...start }: RunStarted): boolean => hasMatchingScope(start);
   const cacheFile = resolve(archive.cwd, archive.folder, NOT_GREEN_CACHE_FILE);
   const knownNotGreen = new Set((await readFile(cacheFile, 'utf8').catch(() => '')).split('\n'));
   const runs = (await runsBefore(started, archive)).filter(
-    (run) => !knownNotGreen.has(cacheKeyOf(run)) && (covers(run.start) || mayCover(run.start)),
+    (run) => !knownNotGreen.has(cacheKeyOf(run)) && (hasMatchingScope(run.start) || mayHaveMatchingScope(run.start)),
   );
   for (const run of runs.slice(0, limit)) {
     const assessment = await judgeStoredRun(run, archive);
-    if (assessment === undefined || !covers(assessment.view.record.started)) continue;
+    if (assessment === undefined || !hasMatchingScope(assessment.view.record.started)) continue;
     if (assessment.document.exitCode === 0) return assessment;
-    // A green run is inconclusive while one of its custom checks is missing, so that result must not be cached.
+    // A green run does not exit 0 if it is evaluated without one of its custom checks. That result must not be cached.
     const hasAllChecks = run.start.checks.every(({ id }) => archive.checks.some((check) => check.id === id));
     // A read-only folder only makes the next search slower, so a failed write is ignored.
     if (hasAllChecks) await writeFile(cacheFile, `${cacheKeyOf(run)}\n`, { flag: 'a' }).catch(() => undefined);

@@ -18,7 +18,7 @@ export interface ChangesOptions {
   readonly json?: true;
 }
 
-/** To date each change, runs between the two compared runs are read too. At most this many are picked, at even intervals. */
+/** The runs between the two compared runs show when each change happened. At most this many are read, at even intervals. */
 const MAX_RUNS_BETWEEN = 20;
 
 /** Returns the event that opens a run's record, with the start time and the cluster. An `Assessment` is an evaluated run. */
@@ -32,7 +32,7 @@ async function assessNamedRun(path: string, { cwd, checks }: RunArchive): Promis
   return assessOnItsDay(record, checks, { recordPath: path });
 }
 
-/** Returns the newest run of the whole cluster. A filtered run is used only if there is no other. */
+/** Returns the newest run that is not a shard of a larger run. Runs with filters are considered only if every run has filters. */
 async function findNewestRun(cluster: ClusterPlaces | undefined, archive: RunArchive): Promise<Assessment> {
   const runs = (await runsIn(archive.folder, archive.cwd)).filter(
     (run) => !isExport(run.start) && (cluster === undefined || isRunOf(cluster, run)),
@@ -74,16 +74,21 @@ async function statesBetween(before: Assessment, after: Assessment, archive: Run
 const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.record, at: startOf(run).at, exitCode: run.document.exitCode });
 
 /** Prints what changed in a cluster between two runs. A change is not a failure, so the command exits 0. */
-export async function runChanges(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
+export async function runChanges(
+  beforePath: string | undefined,
+  afterPath: string | undefined,
+  options: ChangesOptions,
+  io: Io,
+): Promise<void> {
   // `checksHere` and `clusterHere` load the checks and the cluster of the local cluster file.
   const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
-  const namedBefore = first === undefined ? undefined : await assessNamedRun(first, archive);
+  const namedBefore = beforePath === undefined ? undefined : await assessNamedRun(beforePath, archive);
   const cluster = namedBefore === undefined ? await clusterHere(io, options.cluster) : startOf(namedBefore).cluster;
-  const after = second === undefined ? await findNewestRun(cluster, archive) : await assessNamedRun(second, archive);
+  const after = afterPath === undefined ? await findNewestRun(cluster, archive) : await assessNamedRun(afterPath, archive);
   const before = namedBefore ?? (await findLastGreenRun(after, archive));
   if (startOf(before).at > startOf(after).at)
     throw new UsageError(
-      `Failed to compare ${first} with ${after.document.record}: it is the later run. Please name the earlier one first.`,
+      `Failed to compare ${beforePath} with ${after.document.record}: it is the later run. Please name the earlier one first.`,
     );
   if (!isSameCluster(startOf(before).cluster, startOf(after).cluster))
     io.stderr.write('Warning: the two runs share no address, so they may be of different clusters.\n');

@@ -12,15 +12,15 @@ import { RECORDS_FOLDER } from './stored-runs.js';
 const MAX_EVALUATED_RUNS = 10;
 
 /**
- * Adds to each finding what has changed in its suspected components (`culprits`) since the last green run, which is one that exited 0.
+ * Adds to each finding the changes that affect its suspected components (`culprits`). The changes are those since the last run that exited 0.
  * If an earlier record cannot be read, it prints a warning and returns the run unchanged.
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
   const { view, document, causes: findingsByTestCase } = run;
   try {
-    const green = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
-    if (green === undefined) return run;
-    const allChanges = changesBetween(stateOf(green.view), stateOf(view));
+    const lastGreenRun = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
+    if (lastGreenRun === undefined) return run;
+    const allChanges = changesBetween(stateOf(lastGreenRun.view), stateOf(view));
     const annotated = new Map(
       document.findings.map((finding): [Finding, Finding] => {
         const changes = allChanges.filter((change) => touchesAny(change, finding.culprits));

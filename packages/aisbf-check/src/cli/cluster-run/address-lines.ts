@@ -12,7 +12,7 @@ const SECTIONS = ['entry', 'mysql', 'redis'] as const;
 
 /**
  * Returns a line such as `mysql.url is set in aisbf-check.yaml:12` for each address that the advice of a finding mentions.
- * Findings hold no line numbers themselves, because they come from a run record, which outlives edits of the cluster file.
+ * The line numbers are looked up now and are not stored in the findings, because the cluster file may be edited after a run.
  */
 export async function addressLines(
   findings: readonly Pick<Finding, 'firstCheck' | 'likely' | 'waived'>[],

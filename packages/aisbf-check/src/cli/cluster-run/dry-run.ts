@@ -23,8 +23,9 @@ interface PlanOptions {
 }
 
 /**
- * Builds the output of `--plan`: the test cases of a run, with their usual and maximum cost. It sends nothing, so if the contract (the
- * API that the nodes are expected to follow) would have to be detected, it assumes the first possible one.
+ * Builds the output of `--plan`: the test cases of a run, with their usual and maximum cost.
+ * A contract describes the API of an AISBF release. Planning sends no request, so it cannot detect the contract of the nodes. If the cluster
+ * file declares no contract, the plan assumes the first possible contract.
  */
 export function planDocument(cluster: Cluster, selected: Selected, { disambiguate, shard }: PlanOptions = {}): PlanDocument {
   const [contract] = possibleContracts(cluster);
@@ -40,9 +41,10 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
     return { id: caseId(testCase), check: testCase.check, ...specField, ...maxCost, usual: usualCost };
   });
-  const mayRepeatRequests = disambiguate ?? shard === undefined;
+  const isWholeRun = shard === undefined;
+  const mayRepeatRequests = disambiguate ?? isWholeRun;
   const tokens = plan.worstCase.completions * RESERVED_TOKENS_PER_CHAT;
-  const cost = costOf(tokens, cluster.budget ?? {});
+  const priceOfTokens = costOf(tokens, cluster.budget ?? {});
   const proxy = proxyDocument(cluster);
   return {
     version: 1,
@@ -56,7 +58,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       requests: plan.worstCase.requests,
       completions: plan.worstCase.completions,
       tokens,
-      ...omitUndefined({ cost }),
+      ...omitUndefined({ cost: priceOfTokens }),
     },
     usual: usual.total,
     repeats: { requests: mayRepeatRequests ? MAX_REPEATED_REQUESTS : 0 },

@@ -31,21 +31,21 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
-/** A run tests a cluster with its checks (the `Subject`), and may compare it with a second cluster. */
-interface GatedSubject extends Subject {
+/** The cluster under test and its checks (both from `Subject`), and optionally a second cluster to compare with. */
+interface TestSetup extends Subject {
   /** The two clusters of `--against`. */
   readonly against?: SeparateClusters;
 }
 
 /** Loads the reference cluster of `--against`, if any, and removes the addresses that lead to it from the tested cluster. */
-async function withReference(subject: Subject, options: RunCommandOptions, io: Io): Promise<GatedSubject> {
-  if (options.against === undefined) return subject;
+async function withReference(setup: Subject, options: RunCommandOptions, io: Io): Promise<TestSetup> {
+  if (options.against === undefined) return setup;
   const [{ loadReference }, { separateClusters }] = await Promise.all([
     import('./against/reference.js'),
     import('./against/separate-clusters.js'),
   ]);
-  const against = separateClusters(subject.cluster, await loadReference(options.against, options, io));
-  return { ...subject, cluster: against.candidate, against };
+  const against = separateClusters(setup.cluster, await loadReference(options.against, options, io));
+  return { ...setup, cluster: against.candidate, against };
 }
 
 async function readBothClusters(clusters: SeparateClusters, options: { signal: AbortSignal; timeoutMs: number; now: Date }) {
@@ -62,15 +62,15 @@ async function withRecentChanges(run: RunChecksResult, checks: Subject['checks']
 
 /** Probes the cluster and evaluates the responses. A run that Ctrl-C ends early is evaluated too. */
 async function probeCluster(
-  { cluster, checks, against }: GatedSubject,
+  { cluster, checks, against }: TestSetup,
   selected: Selected,
   options: RunCommandOptions,
   io: Io,
 ): Promise<RunChecksResult> {
   // The import is lazy because it loads the evaluation code, which `--plan` does not need.
   const { readBaseline } = await import('../inputs/baseline.js');
-  const narrowedTo = narrowedBy(selected, options.vantage);
-  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, known: checks, narrowedTo }, io);
+  const filters = narrowedBy(selected, options.vantage);
+  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, known: checks, narrowedTo: filters }, io);
   const record = recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);
@@ -103,6 +103,7 @@ async function probeCluster(
       first: options.first,
       now: io.now(),
     });
+    // Findings were shown while the run was in progress, and the final evaluation may differ from them.
     progress.revise(result.document.findings);
     return result;
   } finally {
@@ -130,28 +131,33 @@ export async function runCommand(
   afterRun?: AfterRun,
 ): Promise<void> {
   const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationFormatsFor(io.env)], io.cwd);
-  const declared = await subjectOf({
+  const declaredSetup = await subjectOf({
     cluster: options.cluster,
     allow: options.allow,
     proxy: options.proxy,
     env: io.env,
     onWarning: (text) => io.stderr.write(`Warning: ${text}\n`),
   });
-  const subject = await withReference(declared, options, io);
-  const { cluster, checks } = subject;
+  const setup = await withReference(declaredSetup, options, io);
+  const { cluster, checks } = setup;
   const selected = select(checks, cluster, options);
   assertValidShard(cluster, selected, options);
-  const all = options.all ?? false;
+  const showAll = options.all ?? false;
   if (options.plan) {
     const { printPlan } = await import('./dry-run.js');
-    if (subject.against !== undefined) io.stderr.write('--against adds about 10 reading requests for each node of both clusters.\n');
-    return printPlan(cluster, selected, { json: printsJson(outputs), all, disambiguate: options.disambiguate, shard: options.shard }, io);
+    if (setup.against !== undefined) io.stderr.write('--against adds about 10 reading requests for each node of both clusters.\n');
+    return printPlan(
+      cluster,
+      selected,
+      { json: printsJson(outputs), all: showAll, disambiguate: options.disambiguate, shard: options.shard },
+      io,
+    );
   }
   await checkOutputs(outputs);
-  const run = await probeCluster(subject, selected, options, io);
+  const run = await probeCluster(setup, selected, options, io);
   const result = await withRecentChanges(run, checks, io);
-  const sections = (await afterRun?.(result)) ?? [];
-  await writeFiles(outputs, result, { all, sections }, io);
+  const htmlSections = (await afterRun?.(result)) ?? [];
+  await writeFiles(outputs, result, { all: showAll, sections: htmlSections }, io);
   if (outputs.allure !== undefined) {
     const { writeAllureResults } = await import('../output/allure-results.js');
     await writeAllureResults(outputs.allure, result, selected.checks);
@@ -159,13 +165,13 @@ export async function runCommand(
   if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
   else if (outputs.allure !== undefined) io.stderr.write(`${describeWrittenFiles(outputs, io.cwd)}\n`);
   await writeJobSummary(outputs, result, io);
-  await printReports(outputs, result, all, io);
+  await printReports(outputs, result, showAll, io);
   if (!printsJson(outputs)) {
     const hints = await addressLines(result.document.findings, cluster, io);
     for (const hint of hints) io.stderr.write(`${hint}\n`);
   }
-  // Reports whose destination is a URL are uploaded with PUT. Then those for outside services are sent.
-  await putReports(outputs, result, { all, sections }, io);
+  // `putReports` uploads the reports whose destination is a URL. `sendReports` delivers reports to outside services.
+  await putReports(outputs, result, { all: showAll, sections: htmlSections }, io);
   await sendReports(outputs, result, io);
   io.end(result.document.exitCode);
 }

@@ -22,34 +22,37 @@ export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | '
 
 export const idsOf = (things: readonly { readonly id: string }[]): readonly string[] => things.map(({ id }) => id);
 
-function assertKnown(kind: string, wanted: readonly string[] | undefined, known: readonly string[]): void {
+function assertNamesExist(kind: string, wanted: readonly string[] | undefined, validNames: readonly string[]): void {
   for (const name of wanted ?? []) {
-    if (known.includes(name)) continue;
-    const choice = known.length === 0 ? 'Please omit it' : `Please choose one of: ${known.join(', ')}`;
-    throw new UsageError(`Failed to select the ${kind} ${name}: there is none${didYouMean(name, known)}. ${choice}.`);
+    if (validNames.includes(name)) continue;
+    const choice = validNames.length === 0 ? 'Please omit it' : `Please choose one of: ${validNames.join(', ')}`;
+    throw new UsageError(`Failed to select the ${kind} ${name}: there is none${didYouMean(name, validNames)}. ${choice}.`);
   }
 }
 
 /** Returns the names of the specs (the user's YAML tests) that `--spec` and `--tag` select. `--spec` takes a spec's name or a file's path. */
 function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
   const { specs = [], file: clusterFile } = cluster;
-  // A route or consistency item of the cluster file is the short form of a spec, and can be selected by name too.
-  const shortForms = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile }));
-  const known = [...shortForms, ...specs];
+  // The items under `routes` and `consistency` in the cluster file count as specs too, so `--spec` can select them by name.
+  const clusterFileSpecs = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile }));
+  const selectableSpecs = [...clusterFileSpecs, ...specs];
   const names = wanted?.flatMap((word) => {
-    const inFile = known.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
+    const inFile = selectableSpecs.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
     return inFile.length > 0 ? inFile : [word];
   });
-  assertKnown(
+  assertNamesExist(
     'spec',
     names,
-    known.map(({ name }) => name),
+    selectableSpecs.map(({ name }) => name),
   );
-  assertKnown('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
+  assertNamesExist('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
   return selectedSpecs(specs, { specs: names, tags });
 }
 
-/** Returns the contracts (expected node APIs) that the run may use: the declared one, or both if it must be detected. */
+/**
+ * Returns the contracts that the run may use. A contract describes the API of an AISBF release.
+ * With `contract: auto`, the run detects the contract later, so every detectable contract is possible.
+ */
 export function possibleContracts(cluster: Cluster): readonly Contract[] {
   const declared = declaredContract(cluster);
   if (declared !== undefined) return [declared.contract];
@@ -73,11 +76,11 @@ const describeFilters = (options: SelectionOptions): string =>
  * @throws {UsageError} if an option names something unknown, or if no test case is left
  */
 export function select(checks: readonly Check[], cluster: Cluster, options: SelectionOptions): Selected {
-  assertKnown('check', options.check, idsOf(checks));
-  assertKnown('check to skip:', options.skip, idsOf(checks));
-  assertKnown('node', options.node, idsOf(cluster.nodes));
-  assertKnown('route', options.route, idsOf(cluster.routes));
-  assertKnown('identity', options.identity, idsOf(cluster.identities));
+  assertNamesExist('check', options.check, idsOf(checks));
+  assertNamesExist('check to skip:', options.skip, idsOf(checks));
+  assertNamesExist('node', options.node, idsOf(cluster.nodes));
+  assertNamesExist('route', options.route, idsOf(cluster.routes));
+  assertNamesExist('identity', options.identity, idsOf(cluster.identities));
   const isWanted = ({ id }: Check): boolean => {
     const isIncluded = options.check?.includes(id) ?? true;
     const isSkipped = options.skip?.includes(id) ?? false;

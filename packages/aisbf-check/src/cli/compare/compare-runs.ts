@@ -21,17 +21,21 @@ export interface Comparison {
   readonly unmatched: number;
 }
 
-const findingsNotIn = (findings: readonly Finding[], others: readonly Finding[]): readonly Finding[] => {
-  const known = new Set(others.map(fingerprintOf));
-  return findings.filter((finding) => !known.has(fingerprintOf(finding)));
+/** Returns the findings that `excluded` lacks. A fingerprint identifies the same finding across runs. */
+const findingsNotIn = (findings: readonly Finding[], excluded: readonly Finding[]): readonly Finding[] => {
+  const excludedFingerprints = new Set(excluded.map(fingerprintOf));
+  return findings.filter((finding) => !excludedFingerprints.has(fingerprintOf(finding)));
 };
 
 /** Compares the findings and test cases of two runs of a cluster. */
 export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const [earlierFindings, laterFindings] = [before.document.findings, after.document.findings];
   const added = findingsNotIn(laterFindings, earlierFindings);
-  const earlierStatuses = new Map(before.view.cells.map(({ id, verdict }) => [id, verdict.status]));
-  const common = after.view.cells.filter(({ id }) => earlierStatuses.has(id));
+  const [earlierCases, laterCases] = [before.view.cells, after.view.cells];
+  const earlierStatuses = new Map(earlierCases.map(({ id, verdict }) => [id, verdict.status]));
+  const common = laterCases.filter(({ id }) => earlierStatuses.has(id));
+  const onlyEarlierCount = earlierCases.length - common.length;
+  const onlyLaterCount = laterCases.length - common.length;
   return {
     added,
     ongoing: laterFindings.filter((finding) => !added.includes(finding)),
@@ -40,6 +44,6 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
       const earlierStatus = earlierStatuses.get(id);
       return earlierStatus === undefined || earlierStatus === status ? [] : [{ id, before: earlierStatus, after: status }];
     }),
-    unmatched: before.view.cells.length + after.view.cells.length - 2 * common.length,
+    unmatched: onlyEarlierCount + onlyLaterCount,
   };
 }

@@ -16,15 +16,16 @@ export function comparisonText({ added, ongoing, resolved, changed, unmatched }:
   const newlyFailing = changed.filter(({ after }) => after === 'fail');
   const passingAgain = changed.filter(({ before, after }) => before === 'fail' && after === 'pass');
   const shown = [...newlyFailing, ...passingAgain].slice(0, MAX_LISTED_CASES);
-  const hidden = newlyFailing.length + passingAgain.length - shown.length;
+  const hiddenCount = newlyFailing.length + passingAgain.length - shown.length;
+  const hasFindings = [added, ongoing, resolved].some((findings) => findings.length > 0);
   return [
     ...findingLines('NEW', added),
     ...findingLines('ONGOING', ongoing),
     ...findingLines('RESOLVED', resolved),
-    ...(added.length + ongoing.length + resolved.length === 0 ? ['no finding in either run'] : []),
+    ...(hasFindings ? [] : ['no finding in either run']),
     `newly failing: ${plural(newlyFailing.length, 'test case')}; passing again: ${passingAgain.length}`,
     ...shown.map(caseLine),
-    ...(hidden === 0 ? [] : [`  … and ${plural(hidden, 'test case')} more`]),
+    ...(hiddenCount === 0 ? [] : [`  … and ${plural(hiddenCount, 'test case')} more`]),
     ...(unmatched === 0 ? [] : [`in one of the runs only: ${plural(unmatched, 'test case')}`]),
     '',
   ].join('\n');

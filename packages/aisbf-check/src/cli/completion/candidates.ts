@@ -20,9 +20,9 @@ const SECTION_BY_OPTION: Readonly<Record<string, 'nodes' | 'routes' | 'identitie
 async function optionValues(command: Command, option: Option, sources: WordSources): Promise<readonly string[]> {
   if (option.argChoices !== undefined) return option.argChoices;
   const name = option.attributeName();
-  // The `lab` command takes a number of nodes, and no ids from the cluster file.
-  const kind = command.name() === 'lab' ? undefined : SECTION_BY_OPTION[name];
-  if (kind !== undefined) return sources.names(kind);
+  // In the `lab` command, such an option does not take ids from the cluster file.
+  const section = command.name() === 'lab' ? undefined : SECTION_BY_OPTION[name];
+  if (section !== undefined) return sources.names(section);
   if (name === 'check' || name === 'skip') return sources.checks();
   if (name === 'report') return outputFormats;
   return name === 'allow' ? ['spends', 'mutates', 'harm'] : [];

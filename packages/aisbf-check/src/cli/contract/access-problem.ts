@@ -54,7 +54,7 @@ const MAX_QUOTE_LENGTH = 160;
 
 const quoteReply = ({ status, text }: Reply): string => oneLine(`${status} ${text}`, MAX_QUOTE_LENGTH);
 
-/** Advice for each kind of `/health` response. The type `Door` lists the kinds; `open` means that a node accepted the token. */
+/** Advice for each way in which `/health` can reject the request. `Door` classifies the response, and `open` means success. */
 const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => Advice>> = {
   'token-unknown': (reply) => [
     `it does not know the token: ${quoteReply(reply)}`,

@@ -10,9 +10,9 @@ import { wrap } from '../../report/wrap.js';
 export interface VerifyResult {
   readonly url: string;
   readonly releases: readonly Release[];
-  /** How well each release matches, the best first: `same` out of `of` behaviours agree, and `departures` lists the others. */
+  /** Every release, the best match first. In each entry, `same` of `of` compared behaviours agree, and `departures` lists the differences. */
   readonly order: readonly Likeness[];
-  /** The best matches, which no observation distinguishes. Empty if the node matches no release. */
+  /** The releases that match best, all equally well. Empty if the node matches no release. */
   readonly like: readonly Likeness[];
   /** One observation for each behaviour: what the node did (`seen`), or why the behaviour could not be observed (`gap`). */
   readonly sights: readonly Sight[];
@@ -25,45 +25,45 @@ const namesOf = (matches: readonly Likeness[]): string => joinWithAnd(matches.ma
 /** Longer lists of behaviours are cut or only counted. */
 const MAX_LISTED_BEHAVIOURS = 6;
 
-function headline({ url, order: [best], like }: VerifyResult): string {
+function headline({ url, order: [best], like: bestMatches }: VerifyResult): string {
   if (best === undefined || best.of === 0) return `${url} matches no known release: it showed nothing to compare`;
-  if (like.length === 0)
-    return `${url} behaves like no release that is known: the nearest is AISBF ${best.name}, with ${best.same} of ${plural(best.of, 'behaviour')}`;
-  const { same, of } = best;
-  return `${url} behaves like AISBF ${namesOf(like)}${like.length > 1 ? ' alike' : ''}: ${same} of ${of} behaviours`;
+  const { same: equalCount, of: comparedCount } = best;
+  if (bestMatches.length === 0)
+    return `${url} behaves like no release that is known: the nearest is AISBF ${best.name}, with ${equalCount} of ${plural(comparedCount, 'behaviour')}`;
+  return `${url} behaves like AISBF ${namesOf(bestMatches)}${bestMatches.length > 1 ? ' alike' : ''}: ${equalCount} of ${comparedCount} behaviours`;
 }
 
 /** Names the behaviours that would distinguish equally good matches, or those that distinguish the best match from the next one. */
-function distinctionNotes({ releases, order, like, sights: observations }: VerifyResult): readonly string[] {
-  const [best] = like;
+function distinctionNotes({ releases, order: ranking, like: bestMatches, sights: observations }: VerifyResult): readonly string[] {
+  const [best] = bestMatches;
   if (best === undefined) return [];
-  const titles = (ids: readonly string[]): string => {
-    const known = observations.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
-    return known.length > MAX_LISTED_BEHAVIOURS ? plural(known.length, 'behaviour') : known.join('; ');
+  const describeBehaviours = (ids: readonly string[]): string => {
+    const titles = observations.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
+    return titles.length > MAX_LISTED_BEHAVIOURS ? plural(titles.length, 'behaviour') : titles.join('; ');
   };
   const releaseOf = (name: string): Release | undefined => releases.find((one) => one.name === name);
-  const [bestRelease, tiedRelease] = [releaseOf(best.name), releaseOf(like[1]?.name ?? '')];
+  const [bestRelease, tiedRelease] = [releaseOf(best.name), releaseOf(bestMatches[1]?.name ?? '')];
   if (bestRelease !== undefined && tiedRelease !== undefined)
-    return [`only this would tell them apart: ${titles(tellingApart(bestRelease, tiedRelease))}`];
-  // `facts` counts the differences from a release, so this is the best release that matches worse.
-  const next = order.find(({ facts }) => facts > best.facts);
-  if (next === undefined || best.departures.length > 0) return [];
-  const differencesOf = ({ departures }: Likeness): string => titles(departures.map(({ id }) => id));
-  const runnersUp = order.filter((match) => differencesOf(match) === differencesOf(next));
-  return [`distinguished from ${namesOf(runnersUp)} by: ${differencesOf(next)}`];
+    return [`only this would tell them apart: ${describeBehaviours(tellingApart(bestRelease, tiedRelease))}`];
+  // `facts` is the number of differences between the node and a release.
+  const runnerUp = ranking.find(({ facts }) => facts > best.facts);
+  if (runnerUp === undefined || best.departures.length > 0) return [];
+  const differencesOf = ({ departures }: Likeness): string => describeBehaviours(departures.map(({ id }) => id));
+  const runnersUp = ranking.filter((match) => differencesOf(match) === differencesOf(runnerUp));
+  return [`distinguished from ${namesOf(runnersUp)} by: ${differencesOf(runnerUp)}`];
 }
 
-/** Returns notes on an unknown version, on a user token that the node does not know, and on the suffix `-repaired`. */
-function hints({ releases, like, sights: observations }: VerifyResult): readonly string[] {
+/** Returns notes on an unknown version, on a user token that the node rejects, and on a matching release whose name ends in `-repaired`. */
+function hints({ releases, like: bestMatches, sights: observations }: VerifyResult): readonly string[] {
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
-  if (like.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
+  if (bestMatches.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
     notes.push(`it reports an unknown version (${joinWithAnd(releases.map(({ name }) => name))})`);
   if (userUnknown(observations))
     notes.push(
       `it treats the token of --user-token like a made-up one: either that token is wrong, or the node does not see the database that it is in (${joinWithAnd(releasesWith('mysql-unusable'))} cannot open MySQL)`,
     );
-  if (like.some(({ name }) => name.endsWith('-repaired')))
+  if (bestMatches.some(({ name }) => name.endsWith('-repaired')))
     notes.push('-repaired: the release with its MySQL connection repaired (aisbf-check explain released-nodes)');
   return notes;
 }
@@ -87,17 +87,22 @@ function unobservedLines(observations: readonly Sight[]): readonly string[] {
     return [
       '',
       `? ${unobserved.length} not seen ${reason}:`,
-      ...unobserved.map(({ title, why }) => `    ${title}${GAPS_WITH_DETAILS.has(gap) && why !== undefined ? `: ${oneLine(why)}` : ''}`),
+      ...unobserved.map(({ title, why }) => {
+        const detail = GAPS_WITH_DETAILS.has(gap) && why !== undefined ? `: ${oneLine(why)}` : '';
+        return `    ${title}${detail}`;
+      }),
     ];
   });
 }
+
+const MIN_LABEL_WIDTH = 8;
 
 /** Renders one behaviour in which the node differs from the release `name`: what that release does, and what the node did. */
 const differenceLines = (style: Style, name: string, { title, citation, expected, seen }: Departure): readonly string[] => [
   '',
   style.red(`✗ ${title}`) + style.dim(`  docs/internals/aisbf ${citation}`),
-  `    ${`${name}:`.padEnd(8)} ${expected}`,
-  `    ${'here:'.padEnd(Math.max(8, name.length + 1))} ${oneLine(seen)}`,
+  `    ${`${name}:`.padEnd(MIN_LABEL_WIDTH)} ${expected}`,
+  `    ${'here:'.padEnd(Math.max(MIN_LABEL_WIDTH, `${name}:`.length))} ${oneLine(seen)}`,
 ];
 
 /** Renders the result of `contract verify` for a terminal. */
@@ -109,15 +114,14 @@ export function verifyReport(
   const [best] = result.order;
   const lines = [style.bold(headline(result))];
   for (const note of [...distinctionNotes(result), ...hints(result)]) lines.push(style.dim(`  ${wrap(note, width, 2)}`));
-  if (best !== undefined && best.departures.length > 0 && result.like.length === 0) {
-    const { length } = best.departures;
-    lines.push(
-      '',
-      `${plural(length, 'behaviour')} differ from it${length > MAX_LISTED_BEHAVIOURS ? `, the first ${MAX_LISTED_BEHAVIOURS} of them` : ''}:`,
-    );
+  const matchesNoRelease = result.like.length === 0;
+  const differences = best?.departures ?? [];
+  if (matchesNoRelease && differences.length > 0) {
+    const cutNote = differences.length > MAX_LISTED_BEHAVIOURS ? `, the first ${MAX_LISTED_BEHAVIOURS} of them` : '';
+    lines.push('', `${plural(differences.length, 'behaviour')} differ from it${cutNote}:`);
   }
-  const listedDifferences = result.like.length === 0 ? best?.departures.slice(0, MAX_LISTED_BEHAVIOURS) : best?.departures;
-  for (const difference of listedDifferences ?? []) lines.push(...differenceLines(style, best?.name ?? '', difference));
+  const listedDifferences = matchesNoRelease ? differences.slice(0, MAX_LISTED_BEHAVIOURS) : differences;
+  for (const difference of listedDifferences) lines.push(...differenceLines(style, best?.name ?? '', difference));
   lines.push(...unobservedLines(result.sights));
   return `${lines.join('\n')}\n`;
 }

@@ -8,8 +8,8 @@ import { findAccessProblem } from './access-problem.js';
 import { type VerifyResult, verifyReport } from './report.js';
 import { targetNodeOf, type VerifyOptions } from './target-node.js';
 
-// `contract verify` observes how a node behaves (one `Sight` for each behaviour), and compares that with each known AISBF release.
-// A `Likeness` is the comparison with one release, and its `departures` are the behaviours that differ.
+// `contract verify` observes how a node behaves, and compares the observations (`Sight`) with each known AISBF release.
+// `likest` ranks the releases by similarity. Each entry of the ranking is a `Likeness`, whose `departures` are the behaviours that differ.
 
 /** A node matches a release only if more than this share of the compared behaviours are equal. */
 const MIN_MATCH_RATIO = 0.5;
@@ -58,11 +58,11 @@ function jsonDocument(
 /** Probes every behaviour once, then repeats those that differ from the best match, to see whether the difference is stable. */
 async function probeBehaviours(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
   const progress = createStatusLine(io.stderr);
-  let sent = 0;
+  let probedCount = 0;
   // `look` sends the requests of each behaviour in turn, and calls back after each behaviour.
   const firstPass = await look(node, behaviours, ({ title }) => {
-    sent += 1;
-    progress.show(`sent ${sent} of ${behaviours.length} · ${title}`);
+    probedCount += 1;
+    progress.show(`sent ${probedCount} of ${behaviours.length} · ${title}`);
   });
   // Nothing is repeated if the server matches no release (it is not a node) or has stopped responding.
   const hasStoppedResponding = firstPass.some(({ gap }) => gap === 'given-up');

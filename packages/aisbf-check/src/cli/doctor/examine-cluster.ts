@@ -9,8 +9,8 @@ import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
 
-// `doctor` runs a few checks against the cluster, and turns their results into lines of output. The type of such a line is `Complaint`.
-// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`). The `part` of a test case says which aspect of the check it covers.
+// `doctor` runs a few checks against the cluster, and turns their results into output lines. A `Complaint` is one such line, good or bad.
+// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`).
 
 function stateOf(status: TestResult['status']): Complaint['state'] {
   if (status === 'pass') return 'ok';
@@ -46,9 +46,9 @@ function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: Judged
 
 /** Turns the result of a MySQL or Redis permission check into a line. */
 function storeComplaint(id: string, title: string, result: TestResult): Complaint {
-  const copy = linesToCopy(result);
-  const grantCommands = copy.length === 0 ? {} : { copy };
-  return { title: id, state: stateOf(result.status), detail: result.status === 'pass' ? title : result.reason, ...grantCommands };
+  const commands = linesToCopy(result);
+  const copyField = commands.length === 0 ? {} : { copy: commands };
+  return { title: id, state: stateOf(result.status), detail: result.status === 'pass' ? title : result.reason, ...copyField };
 }
 
 /**
@@ -68,7 +68,10 @@ function reachComplaints({ nodes, entry: balancer }: Cluster, reachCases: readon
   return [{ title, state: 'problem', detail }];
 }
 
-/** Names a test case of the `tls` check. Its target is a node, the balancer, or a neighbour (another environment, such as staging). */
+/**
+ * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the certificate.
+ * Without a node, `part` is the name of a neighbour (another environment, such as staging).
+ */
 function tlsTitle({ node, entry: balancer, part }: JudgedCase['cell']): string {
   if (node !== undefined) return part === undefined ? `certificate of ${node}` : `TLS of ${node}`;
   return balancer === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
@@ -96,6 +99,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   });
   // A missing or rejected account is reported once, even if several checks need it.
   const distinctStoreLines = storeLines.filter(({ detail }, index) => storeLines.findIndex((other) => other.detail === detail) === index);
+  // The `reach` test cases show which nodes receive requests through the balancer.
   const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ cell }) => cell.part === 'reach');
   return [
     ...hostNameComplaints(cluster, resolutions),

@@ -3,7 +3,7 @@ import type { Secret } from '../../model/secret.js';
 
 // Builds the MySQL and Redis commands that `doctor` suggests when an account in the cluster file lacks a permission.
 
-/** The columns that checks read, by table. For other columns they need only the names, which the REFERENCES privilege shows. */
+/** The columns whose values checks read, by table. Checks need only the names of all other columns, and the REFERENCES privilege reveals those. */
 const COLUMNS_READ: Readonly<Record<string, readonly string[]>> = {
   users: ['id', 'username', 'role', 'is_active', 'tier_id', 'tier'],
   user_api_tokens: ['id', 'user_id', 'token', 'scope', 'is_active'],
@@ -31,9 +31,10 @@ const sqlAccount = (user: string): string => `'${user.replaceAll("'", "''")}'@'%
 export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'>, database: string, user: string): readonly string[] {
   const toClause = `TO ${sqlAccount(user)};`;
   const tables = Object.entries(COLUMNS_READ).flatMap(([table, columns]): readonly string[] => {
+    // Only the columns that exist in this AISBF release can be granted.
     const existingColumns = requiredColumns[table];
-    const read = columns.filter((column) => existingColumns?.includes(column) === true);
-    return read.length === 0 ? [] : [`GRANT SELECT (${read.join(', ')}) ON ${quoted(database)}.${table} ${toClause}`];
+    const grantedColumns = columns.filter((column) => existingColumns?.includes(column) === true);
+    return grantedColumns.length === 0 ? [] : [`GRANT SELECT (${grantedColumns.join(', ')}) ON ${quoted(database)}.${table} ${toClause}`];
   });
   return [`GRANT REFERENCES ON ${quoted(database)}.* ${toClause}`, ...tables];
 }

@@ -43,7 +43,7 @@ const LOOKUPS_PER_NAME = 3;
 /** Resolves every host name in the cluster file several times in a row. */
 export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
   const names = [...new Set(directHostsOf(cluster).map(({ url }) => hostOf(url)))];
-  const found = await Promise.all(
+  const entries = await Promise.all(
     names.map(async (name) => {
       const resolutions: Resolution[] = [];
       const lookupCount = isIpAddress(name) ? 1 : LOOKUPS_PER_NAME;
@@ -51,7 +51,7 @@ export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
       return [name, resolutions] as const;
     }),
   );
-  return new Map(found);
+  return new Map(entries);
 }
 
 const isVersion4 = (address: string): boolean => isIP(address) === 4;
@@ -85,16 +85,16 @@ function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: 
 }
 
 /** Returns a line of `doctor` for each host name, with the addresses that it resolves to. */
-export const hostNameComplaints = (cluster: Cluster, found: Resolutions): readonly Complaint[] =>
-  directHostsOf(cluster).flatMap((host) => nameComplaint(host, found.get(hostOf(host.url)) ?? []));
+export const hostNameComplaints = (cluster: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] =>
+  directHostsOf(cluster).flatMap((host) => nameComplaint(host, resolutionsByHost.get(hostOf(host.url)) ?? []));
 
 /**
  * Returns a comparable key for each IP address of a node. The key includes the port, path, Host header and TLS server name, because one
  * reverse proxy may route to several nodes by any of these.
  */
-function endpointsOf({ url, host, tls }: ClusterNode, found: Resolutions): readonly string[] {
+function endpointsOf({ url, host, tls }: ClusterNode, resolutionsByHost: Resolutions): readonly string[] {
   const { protocol, port, pathname } = new URL(url);
-  const addresses = found.get(hostOf(url))?.flatMap((resolution) => resolution.addresses) ?? [];
+  const addresses = resolutionsByHost.get(hostOf(url))?.flatMap((resolution) => resolution.addresses) ?? [];
   const defaultPort = protocol === 'https:' ? '443' : '80';
   const routing = [port || defaultPort, pathname, host ?? '', tls?.serverName ?? ''];
   // A name that does not resolve is compared as text.
@@ -102,10 +102,12 @@ function endpointsOf({ url, host, tls }: ClusterNode, found: Resolutions): reado
 }
 
 /** Reports nodes that are declared twice under different names. Comparing such nodes with each other would always pass. */
-export function sameNodeComplaints({ nodes }: Cluster, found: Resolutions): readonly Complaint[] {
+export function sameNodeComplaints({ nodes }: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] {
   return nodes.flatMap((node, index): readonly Complaint[] => {
-    const endpoints = endpointsOf(node, found);
-    const duplicate = nodes.slice(0, index).find((other) => endpointsOf(other, found).some((endpoint) => endpoints.includes(endpoint)));
+    const endpoints = endpointsOf(node, resolutionsByHost);
+    const duplicate = nodes
+      .slice(0, index)
+      .find((other) => endpointsOf(other, resolutionsByHost).some((endpoint) => endpoints.includes(endpoint)));
     if (duplicate === undefined) return [];
     return [{ title: `address of ${node.id}`, state: 'problem', detail: `is that of ${duplicate.id}: they are one node, declared twice` }];
   });

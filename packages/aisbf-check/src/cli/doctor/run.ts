@@ -36,15 +36,17 @@ const SPECS_HINT = "# Paste these into a spec file. The counts include the chats
 function checkNodeVersion(): Complaint {
   const { engines } = packageInfo();
   const isSupported = satisfies(process.versions.node, engines.node);
+  // For example, `>=22.12` becomes `22.12 or newer`.
+  const requiredVersion = engines.node.replace(/^>=(\S+)$/, '$1 or newer');
   return {
     title: 'Node',
     state: isSupported ? 'ok' : 'problem',
-    detail: `${process.versions.node}, requires ${engines.node.replace(/^>=(\S+)$/, '$1 or newer')}`,
+    detail: `${process.versions.node}, requires ${requiredVersion}`,
   };
 }
 
 /** Asks the optional lab package whether this machine has what a lab needs. */
-async function checkLabEngines({ cwd }: Io): Promise<readonly Complaint[]> {
+async function checkLabPrerequisites({ cwd }: Io): Promise<readonly Complaint[]> {
   try {
     const labPackage = await loadCommandPackage('lab', cwd, 'doctor');
     return (await labPackage?.examine()) ?? [];
@@ -112,12 +114,12 @@ function render(complaints: readonly Complaint[], color: boolean): string {
 
 /** Runs `doctor`. Exits 1 if it finds a problem, or if there is no cluster file and no lab could run either. */
 export async function runDoctor(options: DoctorOptions, io: Io): Promise<void> {
-  const [engineLines, clusterLines] = await Promise.all([options.lab === false ? [] : checkLabEngines(io), checkCluster(options, io)]);
-  const complaints = [checkNodeVersion(), ...clusterLines, ...engineLines];
+  const [labLines, clusterLines] = await Promise.all([options.lab === false ? [] : checkLabPrerequisites(io), checkCluster(options, io)]);
+  const complaints = [checkNodeVersion(), ...clusterLines, ...labLines];
   io.stdout.write(options.json ? `${JSON.stringify(complaints, null, 2)}\n` : terminalText(render(complaints, reportStyle(io).color)));
   // Without a cluster file, `checkCluster` returns a single note.
   const lacksClusterFile = clusterLines.length === 1;
-  const canRunLab = engineLines.some(({ state }) => state === 'ok');
+  const canRunLab = labLines.some(({ state }) => state === 'ok');
   const hasNothingToTest = lacksClusterFile && !canRunLab;
   const hasProblem = complaints.some(({ state }) => state === 'problem');
   io.end(hasNothingToTest || hasProblem ? 1 : 0);

@@ -27,7 +27,7 @@ const FIRST_READING = 0;
 
 /** Returns one of each statement that the checks send with the account in `mysql.url`. */
 export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
-  const route = chatThatWritesUsage(ctx);
+  const usageChat = chatThatWritesUsage(ctx);
   const testUser = dashboardTestUser(ctx);
   const clock = clockRequest(ctx, { kind: 'mysql', name: 'mysql' }, FIRST_READING);
   return [
@@ -37,11 +37,11 @@ export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
     // These read the state and the owner of each token.
     ...userIdentities(ctx.cluster).map((identity) => activeTokenRequest(ctx, identity)),
     ...ctx.cluster.identities.map((identity) => tokenOwnerRequest(ctx, identity)),
-    ...(route === undefined ? [] : [usageCountRequest(route)]),
-    // These read the endpoints of users' own providers. A "writer" is a chat that can put an entry into the response cache.
+    ...(usageChat === undefined ? [] : [usageCountRequest(usageChat)]),
+    // These read the endpoints of users' own providers, for the chats that can put an entry into the response cache.
     ...cacheWritingChats(ctx)
       .filter(({ model }) => model.kind === 'user-provider')
-      .map((writer) => userEndpointRequest(writer)),
+      .map((chat) => userEndpointRequest(chat)),
     // These find the users who have a route with the same id as a global route.
     ...globalRoutesOf(ctx).map(({ model }) => tenantsRequest(model.id)),
     // This finds test data that earlier runs left behind.
@@ -60,8 +60,8 @@ const NONEXISTENT_USER: Identity = { id: 'nobody', kind: 'user', username: 'aisb
 /** Returns the statements with which checks write and delete a canary (test) row through `mysql.writeUrl`, each as a separate request. */
 export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
   const row = canaryTokenStatements(ctx, NONEXISTENT_USER, 'doctor');
-  // A "bracket" is a probe that runs `setup` statements before its requests (`stimuli`). Here it only carries one statement.
-  // The effect is `read`, because the statement changes no row.
+  // Only a `bracketRequest` can carry a write statement. It runs its `setup` statements and then sends its `stimuli`, of which there are
+  // none here. The effect is declared as `read`, because the statements change no row.
   return [row.deleteLeftovers, row.insert, row.count, row.setActive(0), row.remove].map((statement) =>
     bracketRequest({ title: `right for: ${statement.key}`, effect: 'read', setup: [{ ...statement, effect: 'read' }], stimuli: [] }),
   );

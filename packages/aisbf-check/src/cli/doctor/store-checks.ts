@@ -16,7 +16,7 @@ const SHOW_GRANTS: SqlRequest = {
   kind: 'sql',
   key: 'doctor/mysql/grants',
   effect: 'read',
-  factors: {},
+  factors: {}, // The query concerns no particular node or route.
   account: 'read',
   sql: 'SHOW GRANTS FOR CURRENT_USER()',
   params: [],
@@ -37,11 +37,11 @@ export const linesToCopy = ({ data: { copy } }: TestResult): readonly string[] =
 
 const WRITE_PRIVILEGES = /\b(ALL PRIVILEGES|INSERT|UPDATE|DELETE|DROP|ALTER|CREATE|TRUNCATE|SUPER|FILE|GRANT OPTION)\b/i;
 
-/** `needs` lists the side effects that a check requires. `[[]]` means none, so these checks only read. */
+/** `needs` lists the permissions that a check requires from `--allow`. `[[]]` means none. */
 const CHECK_DEFAULTS = { severity: 'error', version: 1, needs: () => [[]] } as const;
 
 /** Keeps the first result for each reason. */
-const distinct = (results: readonly ProbeResult[]): readonly ProbeResult[] =>
+const distinctByReason = (results: readonly ProbeResult[]): readonly ProbeResult[] =>
   results.filter((result, index) => results.findIndex(({ reason }) => reason === result.reason) === index);
 
 /** Returns true if MySQL or Redis denied access. */
@@ -65,7 +65,7 @@ function* testPermissions({ requests, passReason, otherFailures = [], grantComma
   const requestFailures = observations
     .map(({ question: request, outcome }) => withoutResponse(request, outcome))
     .filter((failure) => failure !== undefined);
-  const failed = distinct([...requestFailures, ...otherFailures]);
+  const failed = distinctByReason([...requestFailures, ...otherFailures]);
   const [first] = failed;
   if (first === undefined) return pass(passReason, evidence);
   // Every rejected statement is reported, but an unreachable server is reported only once.
@@ -86,7 +86,7 @@ const writeGrantLines = ({ cluster: { mysql } }: CheckContext): readonly string[
 const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [redisAcl(accountOf(redis?.url).user || 'default')];
 
 /** Builds a `notApplicable` function that skips a check if MySQL, or this account of it, is not declared. */
-const unlessDeclared =
+const skipUnlessDeclared =
   (account: 'url' | 'writeUrl' | 'nodesAccount') =>
   ({ cluster: { mysql } }: CheckContext): string | undefined => {
     if (mysql === undefined) return missingSettingReason('mysql');
@@ -100,7 +100,7 @@ export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   id: 'mysql-account',
   title: 'MySQL is reachable by an account that may only read',
   layer: 'database',
-  notApplicable: unlessDeclared('url'),
+  notApplicable: skipUnlessDeclared('url'),
   cells: () => [{ check: 'mysql-account' }],
   worstCase: () => ({ requests: 1, completions: 0 }),
   *judge() {
@@ -125,7 +125,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   id: 'mysql-reads',
   title: 'mysql.url may read every table and column that checks read',
   layer: 'database',
-  notApplicable: unlessDeclared('url'),
+  notApplicable: skipUnlessDeclared('url'),
   cells: () => [{ check: 'mysql-reads' }],
   worstCase: (_testCase, { cluster }) => ({
     requests: MAX_FIXED_READS + cluster.identities.length + 2 * cluster.routes.length,
@@ -133,7 +133,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   }),
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
-    // `hidden` lists the tables that the account may not read. `missingColumns` takes no argument of its own.
+    // `hidden` lists the tables that the account may not read.
     const columns = yield* missingColumns(ctx, undefined);
     const otherFailures = (columns?.hidden ?? []).map(({ verdict: result }) => result);
     return yield* testPermissions({
@@ -151,7 +151,7 @@ export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
   id: 'mysql-canary',
   title: 'mysql.writeUrl may write and delete a canary row',
   layer: 'database',
-  notApplicable: unlessDeclared('writeUrl'),
+  notApplicable: skipUnlessDeclared('writeUrl'),
   cells: () => [{ check: 'mysql-canary' }],
   worstCase: () => ({ requests: 5, completions: 0 }),
   judge(_testCase, ctx) {
@@ -170,7 +170,7 @@ export const mysqlNodesAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   id: 'mysql-nodes-account',
   title: 'mysql.nodesAccount can connect and list its schemas',
   layer: 'database',
-  notApplicable: unlessDeclared('nodesAccount'),
+  notApplicable: skipUnlessDeclared('nodesAccount'),
   cells: () => [{ check: 'mysql-nodes-account' }],
   worstCase: () => ({ requests: 1, completions: 0 }),
   judge: (_testCase, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passReason: 'it can', grantCommands: () => [] }),

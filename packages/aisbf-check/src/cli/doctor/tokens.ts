@@ -24,9 +24,9 @@ export function tokenComplaint(identity: string, cases: readonly JudgedCase[]): 
   const notAccepted = evaluated.filter(({ verdict }) => verdict.status !== 'pass');
   const acceptedCount = evaluated.length - notAccepted.length;
   const noun = tokenCases.length === 1 ? 'node' : 'nodes';
-  const accepted = `accepted by ${acceptedCount} of ${tokenCases.length} ${noun}`;
-  if (notAccepted.length > 0) return { title, state: 'problem', detail: `${accepted}; ${describeReasons(notAccepted)}` };
-  return { title, state: evaluated.length < tokenCases.length ? 'note' : 'ok', detail: accepted };
+  const acceptanceText = `accepted by ${acceptedCount} of ${tokenCases.length} ${noun}`;
+  if (notAccepted.length > 0) return { title, state: 'problem', detail: `${acceptanceText}; ${describeReasons(notAccepted)}` };
+  return { title, state: evaluated.length < tokenCases.length ? 'note' : 'ok', detail: acceptanceText };
 }
 
 /** Returns the line about requests with no token or an unknown one, which nodes must reject. Unreachable nodes are reported elsewhere. */

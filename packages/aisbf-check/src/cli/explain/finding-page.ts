@@ -7,12 +7,15 @@ import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
 // A finding is a root cause that the diagnosis can report. Its definition may have variants, which override some of its fields.
 
-/** The words that a page shows for placeholders. A suspect is what a finding blames, and a rival is another possible explanation. */
+/** The words that a page shows for placeholders. `{suspect}` is the component at fault, and `{rival}` is another possible explanation. */
 const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
+
+/** Matches `{name}`, but not `${name}` or `%{name}`. */
+const PLACEHOLDER = /(?<![$%])\{(\w+)\}/g;
 
 /** Replaces a placeholder such as `{suspect}` with `NAME`, as in a help text, because a page has no run to take the value from. */
 const withoutPlaceholders = (text: string): string =>
-  text.replace(/(?<![$%])\{(\w+)\}/g, (_placeholder, name: string) => PLACEHOLDER_NAMES[name] ?? name.toUpperCase());
+  text.replace(PLACEHOLDER, (_placeholder, name: string) => PLACEHOLDER_NAMES[name] ?? name.toUpperCase());
 
 /** Returns the distinct values of a field across the variants of a finding, with the default value first. */
 function valuesOf<Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] {
@@ -52,6 +55,7 @@ export function findingPage(id: string, body: string): Page {
     summary: firstSentence(body),
     symptom: symptomWords(entry.symptom),
     layer: entry.layer ?? 'none',
+    // The first blank line is the one after the title.
     text: body.replace('\n\n', () => `\n\n${renderFacts(entry)}\n\n`),
   };
 }

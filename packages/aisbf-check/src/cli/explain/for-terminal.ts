@@ -20,17 +20,20 @@ const linksToCommands = (text: string): string =>
       return words.replaceAll('`', '') === id ? `\`${id}\`` : `${words} (\`aisbf-check explain ${id}\`)`;
     });
 
-/** Turns a table row into a list item. Up to 3 columns share a line (`- first: second (HEADER: third)`). More columns get a line each. */
+/**
+ * Turns a table row into a list item. A row with up to 3 columns becomes `- first: second (HEADER: third)`.
+ * In a longer row, each column after the first becomes a sub-item.
+ */
 function rowAsItem(header: readonly Tokens.TableCell[], row: readonly Tokens.TableCell[]): string {
-  const [first, second, ...others] = row.map(({ text }) => text);
+  const [first, second, ...laterColumns] = row.map(({ text }) => text);
   // Prefixes each non-empty text with the header of its column. `firstColumn` is the column index of `texts[0]`.
   const withColumnNames = (texts: readonly (string | undefined)[], firstColumn: number): readonly string[] =>
     texts.flatMap((text = '', index) => (text === '' ? [] : [`${header[index + firstColumn]?.text}: ${text}`]));
-  if (others.length > 1) {
-    const subItems = withColumnNames([second, ...others], 1).map((line) => `  - ${line}`);
+  if (laterColumns.length > 1) {
+    const subItems = withColumnNames([second, ...laterColumns], 1).map((line) => `  - ${line}`);
     return [`- ${first}`, ...subItems].join('\n');
   }
-  const thirdColumn = withColumnNames(others, 2).map((text) => ` (${text})`);
+  const thirdColumn = withColumnNames(laterColumns, 2).map((text) => ` (${text})`);
   return `- ${first}: ${second}${thirdColumn.join('')}`;
 }
 

@@ -38,19 +38,19 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
   const rowsOfSymptom = (symptom: string): readonly string[] => {
     const pagesOfSymptom = pages.filter((page) => page.symptom === symptom);
     const faults = pagesOfSymptom.filter(({ kind }) => kind === 'fault').map(({ id }) => id);
-    const more = Math.max(0, faults.length - MAX_LISTED_FAULTS);
-    const listedFaults = more === 0 ? faults : [...faults.slice(0, MAX_LISTED_FAULTS), `and ${more} more`];
+    const unlistedCount = Math.max(0, faults.length - MAX_LISTED_FAULTS);
+    const listedFaults = unlistedCount === 0 ? faults : [...faults.slice(0, MAX_LISTED_FAULTS), `and ${unlistedCount} more`];
     const findings = pagesOfSymptom.filter(({ kind }) => kind === 'finding');
     const faultRows = faults.length === 0 ? [] : [renderRow('reproduce', listedFaults, width)];
     return [...rowsByLayer(findings, width), ...faultRows];
   };
-  const symptoms = symptomRows.map(({ symptom, firstCheck }) =>
+  const symptomSections = symptomRows.map(({ symptom, firstCheck }) =>
     [bold(symptom), `  first check ${firstCheck}`, ...rowsOfSymptom(symptom)].join('\n'),
   );
   const checks = pages.filter(({ kind }) => kind === 'check');
   const idsOf = (wanted: Page['kind']): readonly string[] => pages.filter(({ kind }) => kind === wanted).map(({ id }) => id);
   return [
-    ...symptoms,
+    ...symptomSections,
     [bold('other findings'), ...rowsOfSymptom(NO_SYMPTOM)].join('\n'),
     [bold('checks'), ...rowsByLayer(checks, width)].join('\n'),
     [bold('guides'), renderRow('', idsOf('guide'), width)].join('\n'),

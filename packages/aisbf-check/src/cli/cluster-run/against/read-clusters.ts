@@ -4,9 +4,9 @@ import type { RunChecksOptions } from '../../../run/run-checks.js';
 import type { SeparateClusters } from './separate-clusters.js';
 
 /**
- * Reads the configuration of both clusters for `gate --against`: the candidate (the cluster under test) and the reference that it is
- * compared with. Returns the options for the test run on the candidate. The candidate's configuration is read here and not in that run, so
- * that `--spec`, `--node` and `--bail` do not narrow the comparison.
+ * Reads the configuration of both clusters for `gate --against`, and returns the options for the test run that follows.
+ * The candidate is the cluster under test. The reference is the cluster that the candidate is compared with.
+ * The candidate is read before the test run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
  */
 export async function readClusters(
   { candidate, reference, notes }: SeparateClusters,

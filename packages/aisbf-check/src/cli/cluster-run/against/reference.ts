@@ -21,7 +21,7 @@ export interface Reference {
   /** The value of `--against`. */
   readonly source: string;
   readonly cluster: Cluster;
-  /** Present if the source is a run record. Nothing is sent to the cluster then. */
+  /** The cluster's configuration, if the source is a run record. In that case no request is sent to the cluster. */
   readonly recorded?: ConfigurationSnapshot;
 }
 
@@ -35,7 +35,7 @@ async function isRecord(source: string, { cwd }: Io): Promise<boolean> {
   });
   if (stats.isDirectory())
     throw new UsageError(`Failed to read --against ${source}: it is a folder. Please name a cluster file or a run record.`);
-  // A pipe can be read only once, so it counts as a cluster file.
+  // Only a regular file is inspected. A pipe can be read only once, so it is assumed to hold a cluster file.
   return path.endsWith('.ndjson') || (stats.isFile() && (await readStart(path)) !== undefined);
 }
 
@@ -46,7 +46,8 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
     throw new UsageError(
       `Failed to compare with ${source}: an export has placeholders for names and values. Please name the record itself.`,
     );
-  // A run that used `--against` itself has stored a snapshot of its cluster. For any other run, the record is evaluated to build one.
+  // If the recorded run used `--against` too, its record already holds a snapshot of the tested cluster (`candidate`).
+  // Otherwise the snapshot is built by evaluating the record.
   const snapshot = compared?.candidate ?? configurationSnapshotOf(assessOnItsDay(record, allChecks).view);
   return { source, cluster, recorded: snapshot };
 }

@@ -17,29 +17,33 @@ export interface SeparateClusters {
 }
 
 /** Whether an address of the node also belongs to one of the cluster's nodes or to its balancer (`entry`). */
-const isAmong = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
+const sharesAddressWith = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
   addressesOf({ nodes: [node] }).some((address) => addressesOf(cluster).includes(address));
 
 /** Removes the candidate's nodes from the reference. For example, the cluster file of production may also list the canary node under test. */
 function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
-  const [common, nodes] = partition(reference.cluster.nodes, (node) => isAmong(node, { nodes: candidate.nodes }));
+  const [common, remainingNodes] = partition(reference.cluster.nodes, (node) => sharesAddressWith(node, { nodes: candidate.nodes }));
   if (common.length === 0) return { candidate, reference, notes };
-  if (nodes.length === 0)
+  if (remainingNodes.length === 0)
     throw new UsageError(
       `Failed to compare with ${reference.source}: all of its nodes are nodes of the candidate. Please name another cluster, or a record of this one from before the deployment.`,
     );
   const note = `Both cluster files list the address of ${joinFirstNames(common.map(({ id }) => id))}, which counts only as part of the candidate.`;
-  return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes } }, notes: [...notes, note] };
+  return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes: remainingNodes } }, notes: [...notes, note] };
 }
 
-/** Removes the candidate's balancer if the reference uses it too. In a blue-green deployment, it leads to the old cluster until the switch. */
+/**
+ * Removes the candidate's balancer if the reference uses it too.
+ * For example, the balancer of a blue-green deployment leads to the old cluster until traffic is switched.
+ */
 function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
-  if (candidate.entry === undefined || !isAmong({ ...candidate.entry, id: 'balancer' }, reference.cluster))
+  if (candidate.entry === undefined || !sharesAddressWith({ ...candidate.entry, id: 'balancer' }, reference.cluster))
     return { candidate, reference, notes };
   // A spec is a test that the user wrote. `on` says where the spec, or one of its steps, is sent.
-  const spec = candidate.specs?.find(({ on, steps, cleanup }) =>
-    [on, ...[...steps, ...cleanup].map((step) => step.on)].some((targets) => typeof targets !== 'string' && targets.includes('balancer')),
-  );
+  const spec = candidate.specs?.find(({ on, steps, cleanup }) => {
+    const targetLists = [on, ...[...steps, ...cleanup].map((step) => step.on)];
+    return targetLists.some((targets) => typeof targets !== 'string' && targets.includes('balancer'));
+  });
   if (spec !== undefined)
     throw new UsageError(
       `Failed to compare with ${reference.source}: the spec "${spec.name}" runs on the balancer, which leads to that cluster. Please give the candidate its own entry, or exclude the spec in the candidate's cluster file.`,
@@ -48,29 +52,32 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
   return { candidate: omit(candidate, ['entry']), reference, notes: [...notes, note] };
 }
 
-/** Stops the candidate from probing a neighbour (another environment in its cluster file) that is the reference: a probe would send it a chat. */
+/**
+ * Stops the candidate from sending test chats to the reference. The candidate's cluster file may list the reference as a neighbour
+ * (another environment), and a neighbour with a `probe` gets such a chat.
+ */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const { nodes, entry, environment } = reference.cluster;
   const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => normalizedAddress(url));
   const leadsToReference = ({ name, probe }: Neighbour): boolean =>
     probe !== undefined && (name === environment || addresses.includes(normalizedAddress(probe.url)));
   const neighbours = candidate.neighbours.map((neighbour) => (leadsToReference(neighbour) ? omit(neighbour, ['probe']) : neighbour));
-  const skipped = candidate.neighbours
+  const skipNotes = candidate.neighbours
     .filter(leadsToReference)
     .map(({ name }) => `The neighbour ${name} was not probed, because it is the reference.`);
-  return { candidate: { ...candidate, neighbours }, reference, notes: [...notes, ...skipped] };
+  return { candidate: { ...candidate, neighbours }, reference, notes: [...notes, ...skipNotes] };
 }
 
-const withoutRoutesToReference = (clusters: SeparateClusters): SeparateClusters => withoutNeighbourProbes(withoutSharedBalancer(clusters));
+const withoutAccessToReference = (clusters: SeparateClusters): SeparateClusters => withoutNeighbourProbes(withoutSharedBalancer(clusters));
 
 /**
- * Removes from the candidate every address that leads to the reference, so that `--allow` has no effect there.
+ * Removes from the candidate every address that leads to the reference. The writes and chats that `--allow` permits then cannot reach it.
  * @throws {UsageError} if the two cannot be separated
  */
 export function separateClusters(candidate: Cluster, reference: Reference): SeparateClusters {
   const clusters = { candidate, reference, notes: [] };
-  if (reference.recorded === undefined) return withoutRoutesToReference(withoutCandidateNodes(clusters));
+  if (reference.recorded === undefined) return withoutAccessToReference(withoutCandidateNodes(clusters));
   // If the record has one of the candidate's nodes, it shows the same cluster before an in-place deployment.
-  const isSameCluster = candidate.nodes.some((node) => isAmong(node, { nodes: reference.cluster.nodes }));
-  return isSameCluster ? clusters : withoutRoutesToReference(clusters);
+  const isSameCluster = candidate.nodes.some((node) => sharesAddressWith(node, { nodes: reference.cluster.nodes }));
+  return isSameCluster ? clusters : withoutAccessToReference(clusters);
 }

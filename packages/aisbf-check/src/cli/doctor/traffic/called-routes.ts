@@ -51,7 +51,8 @@ export function calledRoutes({ usage, callers }: Traffic, testUser: string | und
     const isTestUser = caller !== undefined && caller.username === testUser;
     if (isUnknownUser || isTestUser || isTestInsert(row)) continue;
     addCalls(routeOf(row, caller), caller, row.calls);
-    // When an autoselect chooses a rotation, both write a row. No client called that rotation, so its calls are subtracted again.
+    // An autoselect that chooses a rotation writes a row, and so does the rotation. The rotation's row is not a call by a client, so this
+    // subtracts it. In the autoselect's row, `model_name` is the id of the rotation.
     const choseRotation = Boolean(row.autoselect_id) && row.provider_id === 'autoselect';
     if (choseRotation) addCalls(rotationOf(row.model_name, caller), caller, -row.calls);
   }

@@ -9,7 +9,7 @@ import type { ProbeResult } from '../../../model/test-result.js';
 // Reads from MySQL which models the applications have called recently. The functions are generators: `yield* observe(request)` has the
 // runner send the request, and evaluates to the observation with its outcome.
 
-/** Only this many of the newest rows are read, and of those only the ones from the last `MAX_AGE_DAYS` days. */
+/** Only this many of the newest rows are read. Rows older than `MAX_AGE_DAYS` are then ignored. */
 export const MAX_USAGE_ROWS = 50_000;
 export const MAX_AGE_DAYS = 7;
 /** Only this many of the busiest combinations of user and route are returned. */
@@ -70,7 +70,7 @@ function rowsOf(observation: Observation | undefined): readonly Row[] {
   return outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
 }
 
-/** Reads the names and own routes of users. They are needed because a usage row does not show whether its route is a user's or global. */
+/** Reads each user's name and own routes. A usage row alone does not show whether its route belongs to the user or is global. */
 function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   if (userIds.length === 0) return new Map();
   const placeholders = userIds.map(() => '?').join(', ');

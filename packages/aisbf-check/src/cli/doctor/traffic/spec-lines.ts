@@ -61,8 +61,8 @@ export function specLines(routes: readonly CalledRoute[], cluster: Cluster): rea
       const needed = route.owner === undefined ? 'a global token' : `the user ${quoted(route.owner)}`;
       return `# ${quoted(model)}, ${calls}: declare an identity for ${needed} first`;
     }
-    const subject = [...model].slice(0, MAX_MODEL_IN_NAME).join('');
-    const name = unusedName(route.owner === undefined ? `${subject} answers` : `${subject} answers ${identity.id}`, takenNames);
+    const shortModel = [...model].slice(0, MAX_MODEL_IN_NAME).join('');
+    const name = unusedName(route.owner === undefined ? `${shortModel} answers` : `${shortModel} answers ${identity.id}`, takenNames);
     return `- { name: ${quoted(name)}, as: ${quoted(identity.id)}, chat: { model: ${quoted(model)}, prompt: smoke } } # ${calls}`;
   });
 }

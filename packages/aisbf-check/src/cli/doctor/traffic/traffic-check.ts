@@ -17,15 +17,15 @@ import { uncoveredRoutes } from './uncovered-routes.js';
 /** This is both the id of the check and the title of its output line. */
 const TITLE = 'traffic';
 const MAX_LISTED_ROUTES = 50;
-const SAMPLE = `token_usage (last ${MAX_AGE_DAYS} days, at most ${MAX_USAGE_ROWS.toLocaleString('en-US')} rows)`;
-const MISSING_CALLS =
+const DATA_SOURCE = `token_usage (last ${MAX_AGE_DAYS} days, at most ${MAX_USAGE_ROWS.toLocaleString('en-US')} rows)`;
+const MISSING_CALLS_NOTE =
   'Some calls leave no row, such as cache hits and embeddings, and an autoselect may count as the rotation that it chose.';
 
-function summaryOf(called: number, uncovered: number): string {
-  if (called === 0) return `${SAMPLE} shows no calls of applications`;
-  if (uncovered === 0) return `specs or routes cover the ${plural(called, 'route')} in ${SAMPLE}`;
-  const listed = uncovered > MAX_LISTED_ROUTES ? `; the busiest ${MAX_LISTED_ROUTES} follow` : '';
-  return `no spec covers ${uncovered} of ${plural(called, 'route')} in ${SAMPLE}${listed}`;
+function summaryOf(calledCount: number, uncoveredCount: number): string {
+  if (calledCount === 0) return `${DATA_SOURCE} shows no calls of applications`;
+  if (uncoveredCount === 0) return `specs or routes cover the ${plural(calledCount, 'route')} in ${DATA_SOURCE}`;
+  const listed = uncoveredCount > MAX_LISTED_ROUTES ? `; the busiest ${MAX_LISTED_ROUTES} follow` : '';
+  return `no spec covers ${uncoveredCount} of ${plural(calledCount, 'route')} in ${DATA_SOURCE}${listed}`;
 }
 
 /** Builds the check with which `doctor` finds the routes that applications call and that no spec tests. */
@@ -64,6 +64,6 @@ export function trafficComplaints(result: TestResult | undefined, { mysql }: Clu
   }
   if (result.status !== 'pass') return [{ title: TITLE, state: 'note', detail: `token_usage was not read: ${result.reason}` }];
   const specs = linesToCopy(result);
-  const detail = `${result.reason}. ${MISSING_CALLS}`;
+  const detail = `${result.reason}. ${MISSING_CALLS_NOTE}`;
   return [specs.length === 0 ? { title: TITLE, state: 'ok', detail } : { title: TITLE, state: 'note', detail, specs }];
 }

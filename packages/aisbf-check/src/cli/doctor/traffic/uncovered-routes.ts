@@ -11,7 +11,7 @@ interface TestedChat {
   readonly identities: readonly string[];
 }
 
-/** Matches a path such as `/api/rotations/chat/completions`. Its second segment is a prefix for the `model` in the body. */
+/** Matches a path such as `/api/rotations/chat/completions`, and captures `rotations`. There, the model `fast` means `rotations/fast`. */
 const PATH_WITH_KIND = /^\/api\/(?!v1\/|u\/)([^/]+)\/chat\/completions/;
 
 /** Returns the model that a step sends a chat to, or undefined if the step sends no chat. */
