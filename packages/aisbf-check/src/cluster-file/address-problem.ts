@@ -2,8 +2,8 @@ import { didYouMean } from './did-you-mean.js';
 
 const MAX_PORT = 65_535;
 
-const SCHEME_AND_REST = /^([\w+.-]+:)\/\/(.*)$/;
-/** One of `/`, `?` and `#` comes before the `@` that ends the credentials. */
+const PROTOCOL_AND_REST = /^([\w+.-]+:)\/\/(.*)$/;
+/** Matches a password with an unencoded `/`, `?` or `#`, as in `user:pa/ss@host`. */
 const UNENCODED_PASSWORD = /[/?#].*@/;
 const IPV6_WITHOUT_BRACKETS = /^[\da-f]*:[\da-f]*:[\da-f:]+$/i;
 /** Captures the text after the colon of `HOST:PORT`, or after a semicolon that was typed in its place. */
@@ -14,13 +14,13 @@ const PORT_TEXT = /[:;]([^\]]*)$/;
  * @param form the part after the protocol in the suggested URL, such as `HOST:PORT`
  */
 export function addressProblem(text: string, protocols: readonly string[], form: string): string {
-  const [, protocol = '', rest = ''] = SCHEME_AND_REST.exec(text) ?? [];
+  const [, protocol = '', afterProtocol = ''] = PROTOCOL_AND_REST.exec(text) ?? [];
   const generalAdvice = `not a valid address: write ${protocols.map((allowed) => `${allowed}//${form}`).join(' or ')}`;
   const withoutColon = (name: string): string => name.slice(0, -1);
   if (!protocols.includes(protocol.toLowerCase()))
     return `${generalAdvice}${didYouMean(withoutColon(protocol), protocols.map(withoutColon))}`;
-  if (UNENCODED_PASSWORD.test(rest)) return 'not a valid address: percent-encode / ? and # in the password';
-  const afterCredentials = rest.replace(/^.*@/, '');
+  if (UNENCODED_PASSWORD.test(afterProtocol)) return 'not a valid address: percent-encode / ? and # in the password';
+  const afterCredentials = afterProtocol.replace(/^.*@/, '');
   const [hostAndPort = ''] = afterCredentials.split(/[/?#]/);
   if (IPV6_WITHOUT_BRACKETS.test(hostAndPort)) return 'not a valid address: write an IPv6 address in brackets, [ADDRESS]:PORT';
   const port = PORT_TEXT.exec(hostAndPort)?.[1];

@@ -22,7 +22,7 @@ import type { ValueSources } from './value-sources.js';
 
 // The Zod schema of the cluster file, the YAML file in which a user describes a cluster. The `describe` texts are the help that editors show.
 
-/** The default key prefixes of released nodes (docs/internals/aisbf 5.1). */
+/** The Redis key prefixes that AISBF uses by default (docs/internals/aisbf 5.1). */
 const DEFAULT_CACHE_PREFIX = 'aisbf:';
 const DEFAULT_RESPONSE_PREFIX = 'aisbf:response:';
 
@@ -31,8 +31,8 @@ const MAX_REQUEST_BODY_BYTES = 64 * 1024 * 1024;
 
 const optional = z.exactOptional;
 
-/** The keys of a temporary exception. A drained node and a waived finding both have them. */
-const exceptionKeys = {
+/** The keys of a temporary exemption, which is either a node that is out of service (`drain`) or a tolerated finding (`waivers`). */
+const exemptionKeys = {
   reason: nonEmptyString.describe('Why this is tolerated.'),
   link: optional(z.url('not a valid URL')).describe('The address of a ticket.'),
   expires: isoDateSchema.describe('The last day on which it applies, as YYYY-MM-DD.'),
@@ -113,11 +113,12 @@ const route = z.strictObject({
 });
 
 /**
- * A spec (a test that the user defines) that is written in the cluster file instead of a file of its own. Any map is accepted here,
- * because the spec loader validates it later. That loader also supplies `#/definitions/spec` for the JSON Schema.
+ * A spec is a test that the user defines. An inline spec is written directly in the cluster file. Any map is accepted here, because the
+ * spec loader validates it later. That loader also supplies `#/definitions/spec` for the JSON Schema.
  */
 const inlineSpec = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec' }] });
 
+/** A request that is sent to every node, so that the responses can be compared. */
 const consistencyItem = z.strictObject({
   id: idSchema.describe('The name of the item in tests and findings.'),
   request: getRequestSchema.describe('GET /path; {username} is filled in from the identity.'),
@@ -192,7 +193,7 @@ export function clusterSchema(sources: ValueSources) {
           url: httpUrl.describe('The address of the node.'),
           host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
           tls: optional(tls).describe('TLS settings for this address.'),
-          drain: optional(z.strictObject(exceptionKeys)).describe(
+          drain: optional(z.strictObject(exemptionKeys)).describe(
             'Marks the node as drained: it is not probed, and its absence is not a finding.',
           ),
           standby: optional(z.boolean()).describe(
@@ -285,7 +286,7 @@ export function clusterSchema(sources: ValueSources) {
         z.strictObject({
           finding: idSchema.describe('The id of the finding.'),
           culprits: z.array(idSchema).describe('Its suspects. All of them must match.'),
-          ...exceptionKeys,
+          ...exemptionKeys,
         }),
       )
       .default([])

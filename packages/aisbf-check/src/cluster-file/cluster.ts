@@ -5,7 +5,7 @@ import type { Secret } from '../model/secret.js';
 import type { ShortForm, Spec } from '../model/spec.js';
 
 // The types of a loaded cluster file, the YAML file in which a user describes a cluster. `Cluster`, at the end, is the whole file.
-// A `Reprieve` is a temporary exception with a reason and an expiry date.
+// A `Reprieve` is a temporary exemption with a reason and an expiry date.
 
 /** TLS settings of one node or of the balancer; paths are resolved against the cluster file's folder. */
 export interface Tls {
@@ -127,12 +127,15 @@ export interface Route {
   readonly model: string;
   /** Ids of the identities whose apps call it. */
   readonly identities: readonly string[];
-  /** True if the cluster file lists the identities, so each of them must be able to call the route. Otherwise one of them is enough. */
+  /**
+   * True if the user listed the identities in the cluster file. Then every identity must be able to call the route.
+   * Otherwise it is enough that one identity can.
+   */
   readonly listsIdentities?: boolean;
   readonly expect: Expectation;
   /** How long to wait for one chat, in milliseconds. */
   readonly timeoutMs?: number;
-  /** True sends the streamed chat even if it may make the nodes suspend an Ollama provider for a while (a cooldown). */
+  /** If true, the streamed chat is sent even if it may make the nodes suspend an Ollama provider for a while (a cooldown). */
   readonly forceStream?: boolean;
 }
 
@@ -258,12 +261,12 @@ export interface Notify {
 
 /** A validated cluster file with its variables resolved. Every secret in it is wrapped in a {@link Secret}. */
 export interface Cluster {
-  /** The path of the file as the command line gave it. It is absent if the file is found without `--cluster`. */
+  /** The path that the user gave with `--cluster`. It is absent if the file was found without that option. */
   readonly file?: string;
   readonly name: string;
   /** The cluster's own environment name, default `production`. */
   readonly environment: string;
-  /** The behaviour to expect of a node: that of the 0.99 releases, or that which AISBF's playbook describes. `auto` detects it. */
+  /** The behaviour to expect of a node: as in the 0.99 releases, or as AISBF's playbook describes it. `auto` detects it. */
   readonly contract: 'auto' | 'aisbf-0.99' | 'playbook';
   /** The release of AISBF whose known defects apply, such as `0.99.87`. If it is absent, the release is detected. */
   readonly release?: string;
@@ -285,7 +288,10 @@ export interface Cluster {
   readonly consistency: readonly ConsistencyItem[];
   /** The user-defined tests (specs) from all files that the key `specs` names. It is absent if the cluster file lacks that key. */
   readonly specs?: readonly Spec[];
-  /** The position of each route and consistency item in the file, so that reports can list them among the specs. Present if `specs` is. */
+  /**
+   * The position of each route and consistency item in the file. Reports treat these entries as short forms of specs, and list them among
+   * the specs. This field is present whenever `specs` is.
+   */
   readonly shortForms?: readonly ShortForm[];
   readonly limits: Limits;
   /** The side effects that a run may have beyond reading. */

@@ -9,12 +9,12 @@ import type { ValueSources } from './value-sources.js';
 import { readYaml } from './yaml-source.js';
 import { toValidationErrors } from './zod-problems.js';
 
-/** The schemas of the values that other configuration files share with the cluster file: the "leaves" of their YAML trees. */
+/** The schemas of single values (leaves of the YAML tree) that are written alike in the cluster file and in other configuration files. */
 export interface SharedLeaves extends Pick<ExternalValueSchemas, 'token' | 'httpUrl'> {
   readonly notify: ReturnType<typeof notifySchema>;
 }
 
-/** Describes another YAML file, such as the fleet file, that is read in the same way as the cluster file. */
+/** Describes a YAML file that is read like the cluster file. An example is the fleet file, which lists several clusters. */
 export interface ConfigurationFile<T> extends Omit<ValueSources, 'folder'> {
   readonly path: string;
   /** The name of the file in messages, such as `fleet file`. */

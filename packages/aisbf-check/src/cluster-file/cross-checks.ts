@@ -6,45 +6,54 @@ import type { ValidationError } from './zod-problems.js';
 // schemas below never fail: they replace a missing or invalid value with an empty one.
 
 /** A missing or invalid text becomes `''`. The cross-checks skip such ids, because the main schema reports them. */
-const text = z.string().catch('');
+const textOrEmpty = z.string().catch('');
 const anything = z.unknown().optional();
 const listOf = <T extends z.ZodType>(item: T) => z.array(item.catch(() => item.parse({}))).catch([]);
 
-const named = z.looseObject({ id: text, name: text });
-const store = z.looseObject({ responseCache: anything }).optional().catch(undefined);
+const nodeSchema = z.looseObject({ id: textOrEmpty, name: textOrEmpty });
+const mysqlOrRedis = z.looseObject({ responseCache: anything }).optional().catch(undefined);
 /** An identity is a caller with a token or a password. `harness: true` marks the dedicated test user. */
-const identity = z.looseObject({ id: text, kind: text, username: anything, harness: anything, token: anything, password: anything });
+const identitySchema = z.looseObject({
+  id: textOrEmpty,
+  kind: textOrEmpty,
+  username: anything,
+  harness: anything,
+  token: anything,
+  password: anything,
+});
 
 /** The fields of a cluster file that the cross-checks read. */
-const outline = z.looseObject({
+const outlineSchema = z.looseObject({
   authentication: anything,
-  mysql: store,
-  redis: store,
-  nodes: listOf(named),
-  identities: listOf(identity),
-  routes: listOf(z.looseObject({ id: text, identities: z.array(text).catch([]) })),
+  mysql: mysqlOrRedis,
+  redis: mysqlOrRedis,
+  nodes: listOf(nodeSchema),
+  identities: listOf(identitySchema),
+  routes: listOf(z.looseObject({ id: textOrEmpty, identities: z.array(textOrEmpty).catch([]) })),
   neighbours: listOf(
     z.looseObject({
-      name: text,
+      name: textOrEmpty,
       probe: z
-        .looseObject({ identity: identity.optional().catch(undefined) })
+        .looseObject({ identity: identitySchema.optional().catch(undefined) })
         .optional()
         .catch(undefined),
     }),
   ),
   rateLimit: z
-    .looseObject({ identity: identity.optional().catch(undefined) })
+    .looseObject({ identity: identitySchema.optional().catch(undefined) })
     .optional()
     .catch(undefined),
-  consistency: listOf(z.looseObject({ id: text, as: text, request: text, expect: text, value: anything, sql: anything })),
+  consistency: listOf(
+    z.looseObject({ id: textOrEmpty, as: textOrEmpty, request: textOrEmpty, expect: textOrEmpty, value: anything, sql: anything }),
+  ),
 });
 
-type Outline = z.infer<typeof outline>;
+type Outline = z.infer<typeof outlineSchema>;
 type IdentityOutline = Outline['identities'][number];
 
 /** Validates the rules of a cluster file that span several keys: duplicate ids, references to unknown ids, and keys that depend on each other. */
 export function crossCheck(value: unknown): readonly ValidationError[] {
-  const parsed = outline.safeParse(value, { jitless: true });
+  const parsed = outlineSchema.safeParse(value, { jitless: true });
   if (!parsed.success) return [];
   const file = parsed.data;
   return [
@@ -73,9 +82,9 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
       'id',
       file.consistency.map((item) => item.id),
     ),
-    ...file.identities.flatMap((caller, index) => [
-      ...checkUsername(caller, ['identities', index]),
-      ...checkCredentials(caller, ['identities', index], file.authentication !== false),
+    ...file.identities.flatMap((listedIdentity, index) => [
+      ...checkUsername(listedIdentity, ['identities', index]),
+      ...checkCredentials(listedIdentity, ['identities', index], file.authentication !== false),
     ]),
     ...checkUsersNeedAuthentication(file),
     ...checkSingleResponseCache(file),
@@ -89,7 +98,7 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
   ];
 }
 
-/** Maps each id to its first index. Calling `indexOf` for each would take quadratic time in a long list. */
+/** Maps each id to its first index. A Map keeps the last entry for a key, hence `reverse`. `indexOf` would take quadratic time. */
 const firstIndexes = (ids: readonly string[]): ReadonlyMap<string, number> =>
   new Map(ids.map((id, index) => [id, index] as const).reverse());
 
@@ -110,8 +119,12 @@ function checkUsername({ kind, username }: IdentityOutline, path: readonly (stri
 }
 
 /** A dashboard account needs a username and a password. Any other identity needs a token, unless authentication is disabled. */
-function checkCredentials(caller: IdentityOutline, path: readonly (string | number)[], isAuthEnabled: boolean): readonly ValidationError[] {
-  const { kind } = caller;
+function checkCredentials(
+  identity: IdentityOutline,
+  path: readonly (string | number)[],
+  isAuthEnabled: boolean,
+): readonly ValidationError[] {
+  const { kind } = identity;
   if (!['global', 'user', 'dashboard'].includes(kind)) return [];
   const isDashboard = kind === 'dashboard';
   const neededKey = isDashboard ? 'password' : 'token';
@@ -121,10 +134,11 @@ function checkCredentials(caller: IdentityOutline, path: readonly (string | numb
   const forbidden = (key: string, message: string): ValidationError => ({ path: [...path, key], at: 'key', message });
 
   const errors: ValidationError[] = [];
-  if (needsCredential && caller[neededKey] === undefined) errors.push(missing(neededKey, `a ${kind} identity needs one`));
-  if (caller[forbiddenKey] !== undefined) errors.push(forbidden(forbiddenKey, `a ${kind} identity takes no ${forbiddenKey}: remove it`));
-  if (isDashboard && caller.username === undefined) errors.push(missing('username', 'which dashboard account logs in?'));
-  if (isDashboard && caller.harness !== undefined) errors.push(forbidden('harness', 'only a user identity can be the dedicated test user'));
+  if (needsCredential && identity[neededKey] === undefined) errors.push(missing(neededKey, `a ${kind} identity needs one`));
+  if (identity[forbiddenKey] !== undefined) errors.push(forbidden(forbiddenKey, `a ${kind} identity takes no ${forbiddenKey}: remove it`));
+  if (isDashboard && identity.username === undefined) errors.push(missing('username', 'which dashboard account logs in?'));
+  if (isDashboard && identity.harness !== undefined)
+    errors.push(forbidden('harness', 'only a user identity can be the dedicated test user'));
   return errors;
 }
 
@@ -141,22 +155,27 @@ function checkSingleResponseCache({ mysql, redis }: Outline): readonly Validatio
 
 function checkSingleTestUser({ identities }: Outline): readonly ValidationError[] {
   // A global identity that is marked as the test user is accepted here. A run detects that mistake when it queries the nodes.
-  const [first, ...others] = identities.flatMap(({ harness: isTestUser }, index) => (isTestUser === true ? [index] : []));
-  return others.map((index) => ({
+  const [firstIndex, ...laterIndexes] = identities.flatMap(({ harness: isTestUser }, index) => (isTestUser === true ? [index] : []));
+  return laterIndexes.map((index) => ({
     path: ['identities', index, 'harness'],
     at: 'value',
-    message: `identities[${first}] is already the dedicated test user`,
+    message: `identities[${firstIndex}] is already the dedicated test user`,
   }));
 }
 
-/** Routes and consistency items (in their key `as`) must name identities that exist and have a token. A route names each only once. */
+/**
+ * Checks the identity ids in routes and in the key `as` of consistency items. Each id must belong to an identity with a token.
+ * A route must not list an id twice.
+ */
 function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly ValidationError[] {
-  const known = identities.filter(({ id, kind }) => id !== '' && kind !== 'dashboard').map(({ id }) => id);
-  const checkKnown = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
-    id === '' || known.includes(id) ? [] : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, known)}` }];
+  const tokenIdentityIds = identities.filter(({ id, kind }) => id !== '' && kind !== 'dashboard').map(({ id }) => id);
+  const checkIdExists = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
+    id === '' || tokenIdentityIds.includes(id)
+      ? []
+      : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, tokenIdentityIds)}` }];
   return [
     ...routes.flatMap((route, routeIndex) =>
-      route.identities.flatMap((id, position) => checkKnown(id, ['routes', routeIndex, 'identities', position])),
+      route.identities.flatMap((id, position) => checkIdExists(id, ['routes', routeIndex, 'identities', position])),
     ),
     ...routes.flatMap((route, routeIndex) => {
       const firstIndexById = firstIndexes(route.identities);
@@ -166,19 +185,20 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
           : [{ path: ['routes', routeIndex, 'identities', position], at: 'value', message: `${id} is listed twice` }],
       );
     }),
-    ...consistency.flatMap((item, itemIndex) => checkKnown(item.as, ['consistency', itemIndex, 'as'])),
+    ...consistency.flatMap((item, itemIndex) => checkIdExists(item.as, ['consistency', itemIndex, 'as'])),
   ];
 }
 
+/** A consistency item is a request that is sent to every node, so that the responses can be compared. */
 function checkConsistencyItems({ consistency: items, identities }: Outline): readonly ValidationError[] {
   return items.flatMap((item, index): readonly ValidationError[] => {
     const problemAt = (key: string, message: string): readonly ValidationError[] => [
       { path: ['consistency', index, key], at: 'value', message },
     ];
-    const caller = identities.find(({ id }) => id === item.as);
+    const sender = identities.find(({ id }) => id === item.as);
     const lacksValue = item.expect === 'equal' && item.value === undefined;
     const lacksQuery = item.expect === 'rows' && item.sql === undefined;
-    const lacksUser = item.request.includes('{username}') && caller?.kind !== 'user';
+    const lacksUser = item.request.includes('{username}') && sender?.kind !== 'user';
     return [
       ...(lacksValue ? problemAt('value', 'is missing: "expect: equal" needs a value to compare with') : []),
       ...(lacksQuery ? problemAt('sql', 'is missing: "expect: rows" needs a query to compare with') : []),

@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 
-/** A suggestion may differ by one typo for this many letters. One typo is always allowed. */
+/** A suggestion may differ by 1 typo for every 3 letters. Shorter words may have 1 typo too. */
 const LETTERS_PER_TYPO = 3;
 
 const sortedLetters = (word: string): string => [...word].sort().join('');

@@ -1,4 +1,4 @@
-import { unescape as decoded } from 'node:querystring';
+import { unescape as percentDecode } from 'node:querystring';
 import type { z } from 'zod';
 import type { ClusterSchema } from './cluster-schema.js';
 import { unquoted } from './typing-mistakes.js';
@@ -27,14 +27,14 @@ function findEndpointPaths({ entry, nodes }: ClusterFile): readonly ValidationEr
 }
 
 const DEFAULT_PORT = '17765';
-/** The default port with two digits swapped or one missing. A changed digit is not listed, because 17766 may be a second node's real port. */
+/** The default port with 2 digits swapped or 1 digit missing. A port such as 17766 is not listed, because a second node may really use it. */
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
 /** Reports a node's port if it looks like a typo of the default port, and all other nodes use the default port. */
 function findMistypedPorts({ nodes }: ClusterFile): readonly ValidationError[] {
   const ports = nodes.map(({ url }) => new URL(url).port);
-  const [deviatingPort, ...others] = ports.filter((port) => port !== DEFAULT_PORT);
-  const isOnlyDeviation = deviatingPort !== undefined && others.length === 0 && ports.length >= 2;
+  const [deviatingPort, ...otherDeviatingPorts] = ports.filter((port) => port !== DEFAULT_PORT);
+  const isOnlyDeviation = deviatingPort !== undefined && otherDeviatingPorts.length === 0 && ports.length >= 2;
   if (!isOnlyDeviation || !MISTYPED_PORTS.includes(deviatingPort)) return [];
   return [
     problemAt(['nodes', ports.indexOf(deviatingPort), 'url'], `is port ${deviatingPort} a typo? Every other node uses ${DEFAULT_PORT}`),
@@ -47,10 +47,15 @@ function storeUrls({ mysql, redis }: ClusterFile) {
     ...(['url', 'writeUrl', 'nodesAccount'] as const).map((key) => ({ store: 'mysql', key, secret: mysql?.[key], tls: mysql?.tls })),
     { store: 'redis', key: 'url', secret: redis?.url, tls: redis?.tls },
   ];
-  return candidates.flatMap(({ secret, ...rest }) => (secret === undefined ? [] : [{ ...rest, url: new URL(secret.reveal()) }]));
+  return candidates.flatMap(({ secret, ...fields }) => (secret === undefined ? [] : [{ ...fields, url: new URL(secret.reveal()) }]));
 }
 
-/** Finds URL parameters with which other clients enable TLS, and which have no such effect here. */
+/** Matches a URL parameter with which other clients enable TLS, such as `?sslmode=require`. Group 1 is the whole `name=value`. */
+const TLS_PARAMETER = /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|required?|verify[-_](ca|full|identity)))(&|$)/i;
+/** Matches only the TLS parameters that make the MySQL driver fail, such as `?ssl=true`. */
+const FATAL_MYSQL_TLS_PARAMETER = /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/;
+
+/** Finds MySQL and Redis URLs that try to enable TLS with a parameter that matches `pattern`. No parameter enables TLS in aisbf-check. */
 function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly ValidationError[] {
   return storeUrls(file).flatMap(({ store, key, url, tls }) => {
     const usesTls = tls !== undefined || url.protocol === 'rediss:';
@@ -62,11 +67,11 @@ function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly Validat
 
 /** Finds URL parameters with which the MySQL driver cannot connect at all. */
 export const unusableParameters = (file: ClusterFile): readonly ValidationError[] =>
-  findTlsParameters(file, /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/).filter(({ path }) => path[0] === 'mysql');
+  findTlsParameters(file, FATAL_MYSQL_TLS_PARAMETER).filter(({ path }) => path[0] === 'mysql');
 
 function findQuotedPasswords(file: ClusterFile): readonly ValidationError[] {
   const passwords = [
-    ...storeUrls(file).map(({ store, key, url }) => ({ path: [store, key], value: decoded(url.password) })),
+    ...storeUrls(file).map(({ store, key, url }) => ({ path: [store, key], value: percentDecode(url.password) })),
     ...file.identities.map(({ password }, index) => ({ path: ['identities', index, 'password'], value: password?.reveal() ?? '' })),
   ];
   return passwords
@@ -78,6 +83,6 @@ function findQuotedPasswords(file: ClusterFile): readonly ValidationError[] {
 export const likelyMistakes = (file: ClusterFile): readonly ValidationError[] => [
   ...findEndpointPaths(file),
   ...findMistypedPorts(file),
-  ...findTlsParameters(file, /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|required?|verify[-_](ca|full|identity)))(&|$)/i),
+  ...findTlsParameters(file, TLS_PARAMETER),
   ...findQuotedPasswords(file),
 ];

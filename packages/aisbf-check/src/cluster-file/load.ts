@@ -34,7 +34,7 @@ function findUnknownChecks(value: unknown, checks: readonly string[] | undefined
   });
 }
 
-/** Finds nodes with the same address. Comparing such a node with itself would look like an agreement of two nodes. */
+/** Finds nodes with the same address. A run would compare one server with itself, and wrongly conclude that 2 nodes agree. */
 function findDuplicateAddresses(
   nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[],
 ): readonly ValidationError[] {
@@ -42,11 +42,11 @@ function findDuplicateAddresses(
   return nodes.flatMap(({ id, url, host }, index): readonly ValidationError[] => {
     // Nodes may share one address and differ only in the Host header.
     const address = `${normalizedAddress(url)} ${host ?? ''}`;
-    const first = firstNodeIdByAddress.get(address);
-    if (first === undefined) firstNodeIdByAddress.set(address, id);
-    return first === undefined
+    const firstNodeId = firstNodeIdByAddress.get(address);
+    if (firstNodeId === undefined) firstNodeIdByAddress.set(address, id);
+    return firstNodeId === undefined
       ? []
-      : [{ path: ['nodes', index, 'url'], at: 'value', message: `same address as ${first}: list each node once` }];
+      : [{ path: ['nodes', index, 'url'], at: 'value', message: `same address as ${firstNodeId}: list each node once` }];
   });
 }
 
@@ -130,18 +130,19 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   throw new ClusterFileError(options.file, problems);
 }
 
-/** A global identity may have no token only where authentication is off. Nodes ignore the token then, so any text will do. */
-const ANY_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
+/** The token for a global identity that has none. That is valid only if authentication is off, and the nodes then ignore the token. */
+const PLACEHOLDER_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
 
 /** Builds the cluster from the parsed file. The file has one list of identities, which becomes separate lists of tokens and dashboard accounts. */
-function toCluster({ identities: listed, specs: _specs, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
-  const identities = listed.flatMap(({ kind, token = ANY_TOKEN, password: _, ...fields }): readonly Identity[] =>
+function toCluster({ identities: listedIdentities, specs: _specs, ...otherKeys }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
+  const identities = listedIdentities.flatMap(({ kind, token = PLACEHOLDER_TOKEN, password: _, ...fields }): readonly Identity[] =>
     kind === 'dashboard' ? [] : [{ ...fields, kind, token }],
   );
-  const dashboards = listed.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
+  const dashboards = listedIdentities.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
     kind !== 'dashboard' || username === undefined || password === undefined ? [] : [{ id, username, password }],
   );
-  // A composed URL takes only a part, such as its password, from an environment variable.
-  const redis = rest.redis !== undefined && isComposed(rest.redis.url, sources) ? { redis: { ...rest.redis, isUrlComposed: true } } : {};
-  return { ...rest, ...redis, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };
+  // A URL is composed if only a part of it comes from an environment variable, as in `redis://:${PASSWORD}@host`.
+  const redisOverride =
+    otherKeys.redis !== undefined && isComposed(otherKeys.redis.url, sources) ? { redis: { ...otherKeys.redis, isUrlComposed: true } } : {};
+  return { ...otherKeys, ...redisOverride, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };
 }

@@ -21,7 +21,7 @@ export class ClusterFileError extends Error {
     readonly problems: readonly Problem[],
     options: ErrorOptions & { readonly summary?: string } = {},
   ) {
-    // `runnable` adds `npx` to the commands in the message, if the user needs it to run them.
+    // `runnable` puts `npx` before the suggested commands if aisbf-check is not installed globally.
     super(
       runnable(options.summary ?? describeProblems({ file, name: 'cluster file', page: 'cluster-file' }, problems)),
       options.cause === undefined ? undefined : { cause: options.cause },

@@ -8,7 +8,7 @@ const LOGIN_PLACEHOLDER = 'USER:PASSWORD';
 
 /**
  * Returns the proxy arguments for curl, or none if the address is reached directly.
- * @param host a custom Host header; a proxy would replace it in a plain HTTP request, so such a request is tunnelled
+ * @param host a custom Host header. A proxy would replace that header in a plain HTTP request, so curl must use a tunnel.
  */
 export function curlProxy(address: string, { proxy }: Cluster, host?: string): readonly string[] {
   const server = proxyFor(address, proxy);
@@ -28,7 +28,8 @@ export function opensslProxy(address: string, { proxy }: Cluster): readonly stri
 
 /** Returns the `--proxy` option for repeating an aisbf-check command. A proxy from the cluster file needs none. */
 export function proxyOption({ proxy }: Cluster): readonly string[] {
-  if (proxy === undefined || proxy.by === 'file') return [];
+  const isSetInClusterFile = proxy?.by === 'file';
+  if (proxy === undefined || isSetInClusterFile) return [];
   if (proxy.source === 'env') return ['--proxy', 'env'];
   const server = proxy.http ?? proxy.https;
   return server === undefined ? [] : ['--proxy', urlWithLoginPlaceholder(server)];

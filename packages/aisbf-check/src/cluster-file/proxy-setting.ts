@@ -41,9 +41,9 @@ function percentDecode(text: string): string {
 
 /**
  * Parses the URL of a proxy. Error messages never quote it, because it may contain a password.
- * @param name the name that replaces its credentials in all output
+ * @param secretName the text that all output shows in place of the credentials
  */
-function parseProxyUrl(address: string, name: string): Resolved<ProxyServer> {
+function parseProxyUrl(address: string, secretName: string): Resolved<ProxyServer> {
   const withScheme = address.includes('://') ? address : `http://${address}`;
   const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol) || url.hostname === '')
@@ -52,14 +52,14 @@ function parseProxyUrl(address: string, name: string): Resolved<ProxyServer> {
     return failed('remove everything after the port: a proxy address has no path');
   const { origin, username, password } = url;
   if (username === '' && password === '') return { ok: true, value: { url: origin } };
-  return { ok: true, value: { url: origin, login: new Secret(name, `${percentDecode(username)}:${percentDecode(password)}`) } };
+  return { ok: true, value: { url: origin, login: new Secret(secretName, `${percentDecode(username)}:${percentDecode(password)}`) } };
 }
 
 /** Splits a value of NO_PROXY such as `10.0.0.0/8, .example.com`. */
 const splitNoProxy = (text: string): readonly string[] => text.split(/[\s,]+/).filter((entry) => entry !== '');
 
 /** Builds the proxy setting from variables such as HTTP_PROXY and NO_PROXY. */
-function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolved<ProxySetting> {
+function fromEnvironment(givenIn: ProxySetting['by'], { env }: ValueSources): Resolved<ProxySetting> {
   const firstSetVariable = (names: readonly string[]): string | undefined => names.find((name) => (env[name] ?? '') !== '');
   const problems: string[] = [];
   const readServer = (names: readonly string[]): ProxyServer | undefined => {
@@ -74,16 +74,16 @@ function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolve
   if (problems.length > 0) return { ok: false, problems: [...new Set(problems)] };
   const noProxyVariable = firstSetVariable(NO_PROXY_VARIABLES);
   const noProxy = noProxyVariable === undefined ? [] : splitNoProxy(env[noProxyVariable] ?? '');
-  return { ok: true, value: { by, source: 'env', ...omitUndefined({ http, https }), noProxy } };
+  return { ok: true, value: { by: givenIn, source: 'env', ...omitUndefined({ http, https }), noProxy } };
 }
 
 /**
- * Resolves a proxy setting, which is `env`, a URL with `${NAME}` for its password, or a URL with exceptions. Only `env` reads the proxy
- * variables of the environment, including NO_PROXY.
- * @param by where the setting was given: in the cluster file, or as the option
+ * Resolves a proxy setting. The user writes `env`, a URL, or `{ url, noProxy }`. A password in the URL must be a `${NAME}` variable.
+ * Only `env` reads the proxy variables of the environment, including NO_PROXY.
+ * @param givenIn `file` for the cluster file, or `option` for `--proxy`
  */
-export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['by'], sources: ValueSources): Resolved<ProxySetting> {
-  if (written === FROM_ENVIRONMENT) return fromEnvironment(by, sources);
+export function resolveProxy(written: string | WrittenProxy, givenIn: ProxySetting['by'], sources: ValueSources): Resolved<ProxySetting> {
+  if (written === FROM_ENVIRONMENT) return fromEnvironment(givenIn, sources);
   const { url, noProxy = [] } = typeof written === 'string' ? { url: written } : written;
   if (url === FROM_ENVIRONMENT) return failed('write proxy: env, and list the exceptions in NO_PROXY');
   if (url.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
@@ -94,5 +94,5 @@ export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['b
   const secretName = variableNames.length === 0 ? 'proxy' : variableNames.join('+');
   const server = parseProxyUrl(expanded.value, secretName);
   if (!server.ok) return server;
-  return { ok: true, value: { by, source: 'url', http: server.value, https: server.value, noProxy } };
+  return { ok: true, value: { by: givenIn, source: 'url', http: server.value, https: server.value, noProxy } };
 }

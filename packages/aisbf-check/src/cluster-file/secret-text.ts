@@ -5,16 +5,23 @@ import { unquoted, withoutInvisible } from './typing-mistakes.js';
 /** Removes the quotes, spaces and invisible characters that shells, editors and `docker run --env-file` leave around a token or a URL. */
 export const bareValue = (text: string): string => unquoted(withoutInvisible(text).trim()).trim();
 
-/** Removes only the line breaks at the end, because quotes and spaces may be part of a password. */
-export const barePassword = (text: string): string => text.replace(/(?<![\r\n])[\r\n]+$/, '');
+/** The lookbehind changes no match. It only keeps the search fast in a text with many line breaks. */
+const FINAL_LINE_BREAKS = /(?<![\r\n])[\r\n]+$/;
 
-/** These match a pasted `NAME=value`. A random token may contain `=` too (Base64 only at its end), so the name must look like a variable. */
+/** Removes only the line breaks at the end, because quotes and spaces may be part of a password. */
+export const barePassword = (text: string): string => text.replace(FINAL_LINE_BREAKS, '');
+
+/** These patterns match a pasted `NAME=value`. A real token may contain `=` too, so each pattern requires a typical variable name. */
 const ASSIGNMENTS = [
+  // export NAME=...
   /^(export|set) +\w+=/,
+  // SOME_NAME=...
   /^[A-Z]+(_[A-Z0-9]+)+ *=[^=]/,
+  // apiKey=..., token: ..., or PowerShell's $env:TOKEN=...
   /^(\$env:)?([a-z]\w*)?(token|key|secret|password|url|hook)( *=[^=]|: )/i,
 ];
 
+/** Matches a lone `{` or `[`, and beginnings such as `{"key":`, `["text",` and `[{"key":`. */
 const START_OF_JSON = /^[{[]\s*($|(\{\s*)?"[^"]*"\s*[:,\]])/;
 /** Matches `${NAME}`, `$(command)` and `$SOME_NAME`. */
 const UNEXPANDED_VARIABLE = /^\$(\{.*\}|\(.*\)|[A-Z]+(_[A-Z0-9]+)+)$/;

@@ -1,7 +1,7 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 
 // A cluster file allows short forms, such as a plain URL in place of a node's `{ id, url }`. This file expands them to the long forms.
-// An identity is a caller with a token, and a route is a model name together with the identities that call it.
+// An identity is an account that sends requests. A route is a model name together with the identities that call it.
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -44,16 +44,20 @@ function expandIdentities(list: readonly unknown[]): readonly unknown[] {
   });
 }
 
-/** Adds an identity `anonymous` if only dashboard accounts are listed. Without authentication there are no tokens, but routes need a caller. */
-function withAnonymousCaller(identities: readonly unknown[]): readonly unknown[] {
-  const hasCaller = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
-  return hasCaller ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
+/**
+ * Adds an identity `anonymous` unless an identity other than a dashboard account is listed. A cluster without authentication needs no
+ * token, but its routes still need an identity.
+ */
+function withAnonymousIdentity(identities: readonly unknown[]): readonly unknown[] {
+  const hasApiIdentity = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
+  return hasApiIdentity ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
 }
 
 /** Derives the id of a route from its model: `autoselect:chat-default` gives `chat-default`, and `alpha/chat-model` gives `alpha-chat-model`. */
 const routeIdOf = (model: string): string =>
   model.replace(/^(rotations?|autoselect(ions)?|user-(provider|rotation|autoselect))[:/]/, '').replace(/[:/]/g, '-');
 
+/** An identity that calls the routes which list no `identities`. */
 interface Caller {
   readonly id: string;
   readonly isGlobal: boolean;
@@ -68,9 +72,9 @@ function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): rea
     // A model such as `user-rotation:fast` belongs to one user, and global tokens cannot call it.
     const belongsToUser = typeof model === 'string' && model.startsWith('user-');
     if (!belongsToUser) return everyone;
-    // Without a user, the route keeps all identities, so that the run can report which identity is missing.
+    // If the file lists no user, the route gets all identities. The run can then report that a user identity is missing.
     if (users.length === 0) return everyone;
-    // With several users the owner is unknown. The empty list makes the schema ask for `identities`.
+    // If the file lists several users, the owner is unknown. The empty list fails validation, and the error asks for `identities`.
     return users.length > 1 ? [] : users;
   };
   return list.map((route) => {
@@ -108,8 +112,8 @@ export function expandShortForms(written: unknown): unknown {
   if (!isObject(value)) return value;
   const nodes = asList(value['nodes']);
   const isAuthDisabled = value['authentication'] === false;
-  const listed = asList(value['identities'] ?? (isAuthDisabled ? [] : undefined));
-  const identities = isAuthDisabled && listed !== undefined ? withAnonymousCaller(listed) : listed;
+  const listedIdentities = asList(value['identities'] ?? (isAuthDisabled ? [] : undefined));
+  const identities = isAuthDisabled && listedIdentities !== undefined ? withAnonymousIdentity(listedIdentities) : listedIdentities;
   const routes = asList(value['routes']);
   const expandedIdentities = identities === undefined ? undefined : expandIdentities(identities);
   return {

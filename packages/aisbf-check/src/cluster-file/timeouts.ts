@@ -5,7 +5,7 @@ import type { Limits, Route, TimeoutKey } from './cluster.js';
 // A time-out is "declared" if the user set it in the cluster file. A route is a model that the cluster file lists for testing.
 
 export const DEFAULT_TIMEOUTS_MS: Readonly<Record<TimeoutKey, number>> = {
-  // AISBF reports a database time-out after 10 s. With a limit of 10 s, that response would be missed half of the time.
+  // AISBF reports a database time-out after 10 s. The extra second lets that error response arrive before the request is aborted.
   headersTimeoutMs: 11_000,
   bodyTimeoutMs: 15_000,
   requestTimeoutMs: 20_000,
@@ -15,21 +15,21 @@ export const TIMEOUT_KEYS: readonly TimeoutKey[] = ['headersTimeoutMs', 'bodyTim
 
 export const DEFAULT_CHAT_TIMEOUT_MS = 60_000;
 
-/** A chat is awaited this much longer than `maxLatencyMs`, so that a late response is measured instead of lost. */
+/** The time-out of a chat exceeds `maxLatencyMs` by this margin, so that the latency of a late response can still be measured. */
 export const LATENCY_MARGIN_MS = 5_000;
 
 export interface Timeout {
   readonly ms: number;
-  /** The key of the cluster file that changes this time-out. */
+  /** The setting in the cluster file that changes this time-out, such as `limits.bodyTimeoutMs`. */
   readonly key: string;
 }
 
 export type Timeouts = Readonly<Record<TimeoutKey, Timeout>>;
 
-const buildTimeouts = (timeoutOf: (key: TimeoutKey) => Timeout): Timeouts => ({
-  headersTimeoutMs: timeoutOf('headersTimeoutMs'),
-  bodyTimeoutMs: timeoutOf('bodyTimeoutMs'),
-  requestTimeoutMs: timeoutOf('requestTimeoutMs'),
+const buildTimeouts = (timeoutFor: (key: TimeoutKey) => Timeout): Timeouts => ({
+  headersTimeoutMs: timeoutFor('headersTimeoutMs'),
+  bodyTimeoutMs: timeoutFor('bodyTimeoutMs'),
+  requestTimeoutMs: timeoutFor('requestTimeoutMs'),
 });
 
 const longer = (first: Timeout, second: Timeout): Timeout => (second.ms > first.ms ? second : first);
@@ -42,16 +42,19 @@ export const nonChatTimeouts = memoizePerObject(
 /** Returns the time-outs of a step in a user-defined test (spec) that sets its own `timeoutMs`. */
 export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: 'timeoutMs of the spec' }));
 
-/** A library user may change a limit after loading the cluster, so any value other than the default counts as declared too. */
-const isDeclared = (limits: Limits, key: TimeoutKey): boolean =>
-  (limits.declaredTimeouts?.includes(key) ?? true) || limits[key] !== DEFAULT_TIMEOUTS_MS[key];
+/** Whether the user set this time-out. A program may also change a limit after loading the file, so any non-default value counts too. */
+function isDeclared(limits: Limits, key: TimeoutKey): boolean {
+  // If `declaredTimeouts` is absent, every time-out counts as declared.
+  const isListed = limits.declaredTimeouts?.includes(key) ?? true;
+  return isListed || limits[key] !== DEFAULT_TIMEOUTS_MS[key];
+}
 
 /**
  * Returns one of the time-outs for a route's chats. The first rule that applies wins:
- * 1. A route with `maxLatencyMs` waits at least that long, plus a margin. This needs `limits.declaredTimeouts` to be known.
- * 2. The route's own `timeoutMs`.
- * 3. The declared value of this limit.
- * 4. The default for chats.
+ * 1. If the route has `maxLatencyMs` and `limits.declaredTimeouts` is present, the time-out is at least `maxLatencyMs` plus a margin.
+ * 2. If the route has its own `timeoutMs`, that value applies.
+ * 3. If the user declared this time-out under `limits`, that value applies.
+ * 4. Otherwise the default for chats applies, or the longest declared time-out if that is longer.
  */
 function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined): Timeout {
   const fromLimits = nonChatTimeouts(limits)[key];
@@ -62,17 +65,16 @@ function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined)
     return longer(fromRoute ?? fromLimits, { ms: maxLatencyMs + LATENCY_MARGIN_MS, key: 'routes[].expect.maxLatencyMs' });
   if (fromRoute !== undefined) return fromRoute;
   if (isDeclared(limits, key)) return fromLimits;
-  // A default must not end a chat sooner than a longer limit that the file sets.
   const declaredLimits = TIMEOUT_KEYS.filter((other) => isDeclared(limits, other)).map((other) => nonChatTimeouts(limits)[other]);
   return declaredLimits.reduce(longer, { ms: DEFAULT_CHAT_TIMEOUT_MS, key: routeKey });
 }
 
-/** Returns the time-outs of a chat that these routes depend on. The longest time-out of any route applies. */
+/** Returns the time-outs of a chat on which all given routes depend. The longest time-out of any route applies. */
 export function chatTimeouts(limits: Limits, routes: readonly Route[]): Timeouts {
   if (routes.length === 0) return buildTimeouts((key) => routeTimeout(limits, key, undefined));
   return buildTimeouts((key) => routes.map((route) => routeTimeout(limits, key, route)).reduce(longer));
 }
 
-/** True if the user chose the time-out of this route's chats, so a chat that takes longer must not pass. */
+/** Whether the user set a time-out for this route's chats. If so, a chat that exceeds the time-out must not pass. */
 export const hasChosenTimeout = ({ declaredTimeouts = [] }: Limits, { timeoutMs }: Route): boolean =>
   timeoutMs !== undefined || declaredTimeouts.length > 0;

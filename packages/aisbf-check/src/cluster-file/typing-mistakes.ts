@@ -7,7 +7,10 @@
 const OTHER_SPACE = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const SPACES = new RegExp(`[ ${OTHER_SPACE}]+`, 'g');
 
-/** A `replace` callback that turns special spaces into plain ones at the ends of a line and beside YAML punctuation. Others may be intended. */
+/**
+ * A `replace` callback that turns special spaces into plain spaces where they matter to YAML: at the ends of a line and beside
+ * punctuation. Special spaces elsewhere are kept, because they may be intended.
+ */
 function plainIfStructural(spaces: string, offset: number, text: string): string {
   const before = text[offset - 1] ?? '\n';
   const after = text[offset + spaces.length] ?? '\n';
@@ -15,15 +18,16 @@ function plainIfStructural(spaces: string, offset: number, text: string): string
   return isStructural ? ' '.repeat(spaces.length) : spaces;
 }
 
-/**
- * Matches zero-width spaces, soft hyphens and direction marks. The joiners U+200C and U+200D match only beside ASCII, because some
- * scripts and emoji need them.
- */
-const INVISIBLE =
-  /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]|(?<=^|[ -~])(\u200c|\u200d)|(\u200c|\u200d)(?=$|[ -~])/gm;
+/** Soft hyphens, zero-width spaces and direction marks. */
+const ALWAYS_REMOVED = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/;
+/** Some scripts and emoji need the zero-width joiners, so a joiner is removed only beside ASCII or at either end of a line. */
+const JOINER_AFTER_ASCII = /(?<=^|[ -~])(\u200c|\u200d)/;
+const JOINER_BEFORE_ASCII = /(\u200c|\u200d)(?=$|[ -~])/;
+const INVISIBLE = new RegExp(`${ALWAYS_REMOVED.source}|${JOINER_AFTER_ASCII.source}|${JOINER_BEFORE_ASCII.source}`, 'gm');
 
 export const withoutInvisible = (text: string): string => text.replace(INVISIBLE, '');
 
+/** Matches a text within a Markdown fence. Group 1 is the white space before the fence, and group 2 is the content. */
 const FENCED = /^(\s*)(?:```|~~~).*(\r?\n[\s\S]*\n) *(?:```|~~~)\s*$/;
 const EMPTY_LAST_DOCUMENT = /\n---\s*$/;
 
@@ -36,18 +40,20 @@ export const asPlainYaml = (text: string): string =>
     .replace(EMPTY_LAST_DOCUMENT, '\n');
 
 const TYPOGRAPHIC_QUOTES = '\\u2018-\\u201f\\u00ab\\u00bb\\u2039\\u203a';
-const IN_TYPOGRAPHIC_QUOTES = new RegExp(
-  `^[${TYPOGRAPHIC_QUOTES}][^${TYPOGRAPHIC_QUOTES}]*[${TYPOGRAPHIC_QUOTES}"']$|^[“„][^${TYPOGRAPHIC_QUOTES}]*$|^[^${TYPOGRAPHIC_QUOTES}]*”$`,
-);
+const NO_TYPOGRAPHIC_QUOTES = `[^${TYPOGRAPHIC_QUOTES}]*`;
+const OPENED_AND_CLOSED = `^[${TYPOGRAPHIC_QUOTES}]${NO_TYPOGRAPHIC_QUOTES}[${TYPOGRAPHIC_QUOTES}"']$`;
+const ONLY_OPENED = `^[“„]${NO_TYPOGRAPHIC_QUOTES}$`;
+const ONLY_CLOSED = `^${NO_TYPOGRAPHIC_QUOTES}”$`;
+const IN_TYPOGRAPHIC_QUOTES = new RegExp(`${OPENED_AND_CLOSED}|${ONLY_OPENED}|${ONLY_CLOSED}`);
+/** Has one group for each kind of quotes: double, single and typographic. The 2 groups that do not match stay empty. */
 const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${TYPOGRAPHIC_QUOTES}](.*)[${TYPOGRAPHIC_QUOTES}])$`, 's');
 
 /** Removes one pair of straight or typographic quotes around a text. */
 export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$1$2$3');
 
-/** Whether typographic quotes enclose a text that contains no others. YAML would treat them as part of the value. */
+/** Whether a text has typographic quotes at its start or end, and none within. YAML would treat the quotes as part of the value. */
 export const isInTypographicQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
 
-// Error messages. "Typed" in a name is short for typographic.
 export const TYPOGRAPHIC_QUOTES_MESSAGE = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
 
 export const UNQUOTED_VARIABLE_MESSAGE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';

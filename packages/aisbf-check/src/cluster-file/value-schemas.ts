@@ -42,7 +42,10 @@ export const jmesPathSchema = z.string().refine(
   'invalid JMESPath expression',
 );
 
-/** One SQL SELECT statement. It uses `refine`, because `regex` would reach the JSON Schema without its `i` flag and reject upper case. */
+/**
+ * One SQL SELECT statement. Zod's `regex` is avoided, because its pattern would be copied into the JSON Schema without the `i` flag.
+ * Editors would then reject an upper-case `SELECT`.
+ */
 export const sqlSelectSchema = z
   .string()
   .refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
@@ -52,7 +55,6 @@ export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not
 export const positiveInteger = z.int('must be a whole number').positive('must be greater than 0');
 export const nonNegativeInteger = z.int('must be a whole number').nonnegative('must not be negative');
 
-/** An amount of money. */
 export const moneyAmount = z.number('must be a number').nonnegative('must not be negative');
 
 function canCompile(build: (value: string) => unknown): (value: string) => boolean {
@@ -81,17 +83,18 @@ export function externalValueSchemas(sources: ValueSources) {
       .transform((value, context): Secret => valueOrIssues(resolveToken(value, sources, kind), context));
   return {
     token: secret('token'),
-    /** For a token that most commands do not need. If its variable is not set, the secret is empty, and the command that needs it reports that. */
+    /** A token that most commands do not need. An unset variable gives an empty secret, which only a command that needs the token rejects. */
     tokenIfSet: z
       .union([z.string(), fromFile])
       .describe(`\${NAME}, an environment variable as the whole value, or { file: PATH }, whose first line is the token.`)
       .transform((value, context): Secret => emptySecretIfUnset(value, sources) ?? valueOrIssues(resolveToken(value, sources), context)),
     password: secret('password'),
     httpUrl: z.string().transform((value, context) => valueOrIssues(resolveHttpUrl(value, sources), context)),
-    /** Like `tokenIfSet`, for a URL. If it uses unset variables, the result is their `${NAME}` references in place of a URL. */
-    httpUrlIfSet: z
-      .string()
-      .transform((value, context) => unsetReferences(value, sources).join('') || valueOrIssues(resolveHttpUrl(value, sources), context)),
+    /** A URL that most commands do not need. If it uses unset variables, the result is not a URL but their references: `${HOST}${PORT}`. */
+    httpUrlIfSet: z.string().transform((value, context) => {
+      const unset = unsetReferences(value, sources);
+      return unset.length > 0 ? unset.join('') : valueOrIssues(resolveHttpUrl(value, sources), context);
+    }),
     /** The URL of MySQL or Redis. `key` is its path in the cluster file, such as `redis.url`. */
     storeUrl: (protocols: readonly string[], key: string) =>
       z.string().transform((value, context): Secret => valueOrIssues(resolveStoreUrl(value, protocols, key, sources), context)),

@@ -35,22 +35,23 @@ export function expandVariables(text: string, sources: ValueSources): Resolved<s
   const problems: string[] = [];
   const credentialsEnd = /^\w+:\/\/[^/]*@/.exec(text)?.[0].length ?? 0;
   const value = text.replaceAll(REFERENCE, (_, name: string, offset: number) => {
-    const found = sources.env[name];
-    if (found === undefined || found === '') problems.push(describeMissingVariable(name, found));
+    const variableValue = sources.env[name];
+    if (variableValue === undefined || variableValue === '') problems.push(describeMissingVariable(name, variableValue));
     const isInCredentials = offset < credentialsEnd;
     // `barePassword` and `bareValue` remove stray characters around a pasted value, such as a final line break.
-    return isInCredentials ? encodeURIComponent(barePassword(found ?? '')) : bareValue(found ?? '');
+    return isInCredentials ? encodeURIComponent(barePassword(variableValue ?? '')) : bareValue(variableValue ?? '');
   });
-  if (/\$\{/.test(text.replaceAll(REFERENCE, ''))) problems.push(`a \${ is not followed by a variable name and }`);
+  const hasMalformedReference = text.replaceAll(REFERENCE, '').includes('${');
+  if (hasMalformedReference) problems.push(`a \${ is not followed by a variable name and }`);
   return problems.length > 0 ? { ok: false, problems: [...new Set(problems)] } : { ok: true, value };
 }
 
-const describeMissingVariable = (name: string, found: string | undefined): string =>
-  `the environment variable ${name} is ${found === undefined ? 'not set' : 'empty'}`;
+const describeMissingVariable = (name: string, variableValue: string | undefined): string =>
+  `the environment variable ${name} is ${variableValue === undefined ? 'not set' : 'empty'}`;
 
 /**
- * Reads a token or password from a variable (`${NAME}`) or from the first line of a file. The secret's name, which output shows in its
- * place, is the name of the variable or the absolute path of the file.
+ * Reads a token or password from a variable (`${NAME}`) or from the first line of a file. Output shows the name of a secret in place of
+ * its value. That name is the name of the variable, or the absolute path of the file.
  */
 export function resolveToken(
   written: string | { readonly file: string },
@@ -103,6 +104,7 @@ export function emptySecretIfUnset(written: string | { readonly file: string }, 
 export const unsetReferences = (text: string, { env }: ValueSources): readonly string[] =>
   [...text.matchAll(REFERENCE)].flatMap(([reference, name = '']) => (env[name] ? [] : [reference]));
 
+/** Cleans up and validates a secret. `origin` begins the error message, as in `the environment variable TOKEN`. */
 function toSecret(text: string, origin: string, name: string, kind: 'token' | 'password'): Resolved<Secret> {
   const value = kind === 'token' ? bareValue(text).replace(/^Bearer +/i, '') : barePassword(text);
   const problem = secretProblem(value, kind);
@@ -110,8 +112,8 @@ function toSecret(text: string, origin: string, name: string, kind: 'token' | 'p
 }
 
 /**
- * Resolves the URL of a store (MySQL or Redis). A password must come from a `${NAME}`, alone or as part of the whole URL.
- * @param key the key in the cluster file, such as `redis.url`; it names the secret if the URL uses no variable
+ * Resolves the URL of a store (MySQL or Redis). A password must come from a `${NAME}` variable, which holds the password or the whole URL.
+ * @param key the key in the cluster file, such as `redis.url`. It becomes the name of the secret if the URL uses no variable.
  */
 export function resolveStoreUrl(written: string, protocols: readonly string[], key: string, sources: ValueSources): Resolved<Secret> {
   if (written.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
@@ -129,7 +131,7 @@ export function resolveStoreUrl(written: string, protocols: readonly string[], k
   return { ok: true, value: new Secret(secretName, expanded.value) };
 }
 
-/** Whether a store's URL is composed of text and a variable, as in `redis://:${PASSWORD}@host`, and not taken whole from the variable. */
+/** Whether a store's URL mixes text and a variable, as in `redis://:${PASSWORD}@host`. `url.name` is the name of that variable. */
 export function isComposed(url: Secret, { env }: ValueSources): boolean {
   const value = env[url.name];
   return value !== undefined && bareValue(value) !== url.reveal();
@@ -143,7 +145,8 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
     return { ok: false, problems: [addressProblem(expanded.value, ['http:', 'https:'], 'HOST:PORT')] };
   }
-  if (/[;,]\d+$/.test(url.hostname)) return { ok: false, problems: ['not a valid port: write a colon before it'] };
+  const hasMistypedPortSeparator = /[;,]\d+$/.test(url.hostname);
+  if (hasMistypedPortSeparator) return { ok: false, problems: ['not a valid port: write a colon before it'] };
   if (url.username !== '' || url.password !== '')
     return { ok: false, problems: ['remove the user and password from the address; tokens go under identities'] };
   if (url.search !== '' || url.hash !== '') return { ok: false, problems: ['remove the query (?) or fragment (#) from the address'] };

@@ -25,7 +25,7 @@ export function withProxy(cluster: Cluster, option: string | undefined, env: Rea
   return { ...cluster, proxy: saidProxy(option, env) };
 }
 
-/** Returns the proxy that the user gave ("said") with `--proxy`. The value must not be `none`. @throws {ProxyOptionError} */
+/** Parses a value of `--proxy` other than `none`. @throws {ProxyOptionError} */
 export function saidProxy(option: string, env: Readonly<Record<string, string | undefined>>): ProxySetting {
   // A proxy setting can refer to variables but not to files, so `folder` and `readFile` are never used.
   const sources = { env, folder: '.', readFile: () => '' };

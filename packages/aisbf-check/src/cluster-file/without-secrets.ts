@@ -35,10 +35,12 @@ function placeholdersIn(value: unknown, keys: readonly string[] = []): readonly 
     return Object.entries(value).flatMap(([key, item]) => placeholdersIn(item, [...keys, key]));
   // The variables under `notify` may stay unset, and specs use no environment variables.
   if (typeof value !== 'string' || keys[0] === 'notify' || keys[0] === 'specs') return [];
-  return [...value.matchAll(/\$\{(\w+)\}/g)].map(({ 0: reference, 1: name = '', index }) => [
-    name,
-    placeholderAt(keys, value.slice(0, index), value.slice(index + reference.length)),
-  ]);
+  return [...value.matchAll(/\$\{(\w+)\}/g)].map((match) => {
+    const [reference, name = ''] = match;
+    const before = value.slice(0, match.index);
+    const after = value.slice(match.index + reference.length);
+    return [name, placeholderAt(keys, before, after)] as const;
+  });
 }
 
 const readText = (path: string): Promise<string> =>

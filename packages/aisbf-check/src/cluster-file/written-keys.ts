@@ -3,15 +3,15 @@ import type { Cluster } from './cluster.js';
 import { TIMEOUT_KEYS } from './timeouts.js';
 
 const anyObject = z.record(z.string(), z.unknown()).catch({});
-const writtenFile = z.object({ limits: anyObject, routes: z.array(anyObject).catch([]) });
+const writtenFileSchema = z.object({ limits: anyObject, routes: z.array(anyObject).catch([]) });
 
 /**
- * Returns the cluster with `declaredTimeouts` and `listsIdentities` filled in. These fields record which time-outs, and which routes'
- * lists of callers (`identities`), the user wrote in the file. After validation those values look the same as defaults.
+ * Records which values the user wrote in the cluster file, because after validation they cannot be told from defaults.
+ * `declaredTimeouts` names the time-outs that the user set. `listsIdentities` marks each route whose `identities` the user listed.
  * @param written the parsed YAML, before validation and defaults
  */
 export function withWrittenKeys(cluster: Cluster, written: unknown): Cluster {
-  const { limits, routes } = writtenFile.parse(written);
+  const { limits, routes } = writtenFileSchema.parse(written);
   return {
     ...cluster,
     limits: { ...cluster.limits, declaredTimeouts: TIMEOUT_KEYS.filter((key) => key in limits) },

@@ -3,20 +3,21 @@ import type { Problem } from './problem.js';
 
 // Limits the size of YAML files, so that a huge or deeply nested file gets an error message and does not exhaust memory or time.
 
-/** The YAML library needs about 1 kB of memory for each token. For scale, a cluster node with an id, an address and a host takes 13. */
+/** The YAML library needs about 1 kB of memory for each token. For scale, a cluster node with an id, an address and a host has 13 tokens. */
 const MAX_TOKENS = 200_000;
 const MAX_LIST_ITEMS = 10_000;
-/** The library takes quadratic time for these two: it compares every key of a map with every other, and searches all anchors for each alias. */
+/** The library compares every key of a map with every other key, which takes quadratic time. */
 const MAX_MAP_KEYS = 2_000;
+/** The library searches all anchors for each alias, which takes quadratic time too. */
 const MAX_ALIASES = 5_000;
 /** The library and the schema both recurse once per level. */
 const MAX_DEPTH = 100;
 const MAX_VALUES = 200_000;
 
-/** These are not counted as tokens: white space, and the markers `scalar` and `doc-mode`, which the lexer inserts and the text lacks. */
+/** These types do not count as tokens. `scalar` and `doc-mode` are markers that the lexer inserts, and are not part of the text. */
 const UNCOUNTED: readonly (CST.TokenType | null)[] = ['space', 'newline', 'scalar', 'doc-mode'];
 
-/** Counts a piece of the lexer's output. Each line break or backslash in it adds one token, because the library splits the text there. */
+/** Counts the tokens in one piece of the lexer's output. Each line break or backslash adds 1, because the library splits the text there. */
 function tokensIn(lexeme: string): number {
   const breaks = lexeme.split(/[\n\\]/, MAX_TOKENS + 1).length - 1;
   return UNCOUNTED.includes(CST.tokenType(lexeme)) ? breaks : breaks + 1;
@@ -63,8 +64,8 @@ export function expandedSizeProblem(size: number): Problem | undefined {
 }
 
 /**
- * Returns a problem if a parsed cluster file has too many values. Even a short file can: an alias repeats its anchor, and a route that
- * lists no callers (identities) has been given all of them.
+ * Returns a problem if a parsed cluster file has too many values. A short text can expand to many values in 2 ways: each alias repeats
+ * the value of its anchor, and each route without the key `identities` gets a list of all identities.
  */
 export function valueLimitProblem(parsed: unknown): Problem | undefined {
   const values = [parsed];

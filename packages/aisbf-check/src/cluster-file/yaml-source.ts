@@ -15,7 +15,7 @@ import { type Path, YamlTree } from './yaml-tree.js';
 
 export type { Path };
 
-// Parses YAML that a user wrote, and explains its mistakes with line and column. `TYPED_` in imported names means typographic.
+// Parses YAML that a user wrote, and explains its mistakes with line and column.
 
 export interface SourcePosition {
   readonly line: number;
@@ -60,7 +60,7 @@ function specificMessage({ code, message }: YAMLParseError): string | undefined 
   return closing === undefined ? undefined : `a closing ${closing} is missing before this line, or the line needs more indentation`;
 }
 
-/** Finds common typing mistakes on the lines with errors. They replace the library's errors, which are mostly their consequences. */
+/** Finds common typing mistakes on the lines for which the library reported an error. */
 function typingMistakesIn(text: string, errorLines: readonly number[]): readonly Problem[] {
   const lines = text.split('\n');
   return errorLines.flatMap((line) => {
@@ -69,13 +69,13 @@ function typingMistakesIn(text: string, errorLines: readonly number[]): readonly
   });
 }
 
-const NO_ANCHOR = 'an alias (*NAME) has no anchor (&NAME) before it; a text that begins with * needs quotes';
+const NO_ANCHOR_MESSAGE = 'an alias (*NAME) has no anchor (&NAME) before it; a text that begins with * needs quotes';
 
-const OTHER_ENCODING =
+const OTHER_ENCODING_MESSAGE =
   'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
-const MIXED_ENCODINGS = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
+const ZERO_BYTES_MESSAGE = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
 
-/** Finds values that are valid YAML, but not what the author meant. The value of a key `reason` is prose, so typographic marks are fine there. */
+/** Finds values that are valid YAML, but not what the author meant. */
 function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];
   const report = (offset: number, message: string): void => void problems.push({ ...positionAt(offset), path: '', message });
@@ -86,8 +86,10 @@ function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (o
     },
     Scalar(_key, { type, value, range }, parents) {
       const [start = 0, end = 0] = range ?? [];
-      if (text.slice(start, end).includes(REPLACEMENT_CHARACTER)) return report(text.indexOf(REPLACEMENT_CHARACTER, start), OTHER_ENCODING);
+      if (text.slice(start, end).includes(REPLACEMENT_CHARACTER))
+        return report(text.indexOf(REPLACEMENT_CHARACTER, start), OTHER_ENCODING_MESSAGE);
       const pair = parents.at(-1);
+      // The key `reason` holds prose, which may contain typographic quotes and dashes.
       const isReason = isPair(pair) && isScalar(pair.key) && pair.key.value === 'reason';
       if (type !== 'PLAIN' || typeof value !== 'string' || isReason) return;
       if (isInTypographicQuotes(value)) report(start, TYPOGRAPHIC_QUOTES_MESSAGE);
@@ -107,6 +109,24 @@ const unparsedSource = (problem: Problem): YamlSource => ({
   lineText: () => '',
 });
 
+/** Converts the library's errors to problems. It keeps only the first error of each line. */
+function libraryProblemsIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
+  const errorLines = new Set<number>();
+  const problems: Problem[] = [];
+  for (const error of document.errors) {
+    const position = positionAt(error.pos[0]);
+    if (errorLines.has(position.line)) continue;
+    errorLines.add(position.line);
+    const key = error.code === 'DUPLICATE_KEY' ? keyAtStartOf(text.slice(error.pos[0])) : '';
+    problems.push({
+      ...position,
+      path: key,
+      message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
+    });
+  }
+  return problems;
+}
+
 /** Parses YAML that a user wrote. Mistakes are returned as problems with line and column, and are not thrown. */
 export function readYaml(written: string): YamlSource {
   const text = asPlainYaml(written);
@@ -123,32 +143,21 @@ export function readYaml(written: string): YamlSource {
   const tooManyValues = expandedSizeProblem(tree.expandedSize());
   if (tooManyValues !== undefined) return unparsedSource(tooManyValues);
 
-  // Only the first error of each line is reported.
-  const errorLines = new Set<number>();
-  const problems: Problem[] = [];
-  for (const error of document.errors) {
-    const position = positionAt(error.pos[0]);
-    if (errorLines.has(position.line)) continue;
-    errorLines.add(position.line);
-    const key = error.code === 'DUPLICATE_KEY' ? keyAtStartOf(text.slice(error.pos[0])) : '';
-    problems.push({
-      ...position,
-      path: key,
-      message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
-    });
-  }
+  const libraryProblems = libraryProblemsIn(document, text, positionAt);
+  const errorLines = libraryProblems.map(({ line }) => line);
   const hasZeroBytes = text.includes('\0');
   const hasSyntaxError = hasZeroBytes || document.errors.some((error) => error.code !== 'DUPLICATE_KEY');
   const findMistakes = (): readonly Problem[] => {
-    if (hasZeroBytes) return [{ ...positionAt(text.indexOf('\0')), path: '', message: MIXED_ENCODINGS }];
-    return hasSyntaxError ? typingMistakesIn(text, [...errorLines]) : misreadValuesIn(document, text, positionAt);
+    if (hasZeroBytes) return [{ ...positionAt(text.indexOf('\0')), path: '', message: ZERO_BYTES_MESSAGE }];
+    return hasSyntaxError ? typingMistakesIn(text, errorLines) : misreadValuesIn(document, text, positionAt);
   };
   const mistakes = findMistakes();
-  // The library's syntax errors are mostly consequences of these mistakes, so they are dropped.
-  if (hasSyntaxError && mistakes.length > 0) problems.length = 0;
-  problems.push(...mistakes);
+  // If a known mistake broke the syntax, the library's errors are mostly its consequences, so only the mistakes are reported.
+  const isExplainedByMistakes = hasSyntaxError && mistakes.length > 0;
+  const problems: Problem[] = isExplainedByMistakes ? [...mistakes] : [...libraryProblems, ...mistakes];
   if (!hasSyntaxError) {
-    for (const { range } of tree.aliasesWithoutAnchor) problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
+    for (const { range } of tree.aliasesWithoutAnchor)
+      problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR_MESSAGE });
   }
 
   const hasUnquotedVariable = mistakes.some(({ message }) => message === UNQUOTED_VARIABLE_MESSAGE);

@@ -43,9 +43,9 @@ export class YamlTree {
     const node = this.resolve(nodeOrAlias);
     if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);
     if (!isCollection(node)) return 1;
-    const known = this.sizeByCollection.get(node);
-    if (known !== undefined) return known;
-    // If the node contains itself, the recursion finds this value and stops.
+    const cachedSize = this.sizeByCollection.get(node);
+    if (cachedSize !== undefined) return cachedSize;
+    // If the node contains itself, the recursion reads this Infinity from the cache and stops.
     this.sizeByCollection.set(node, Infinity);
     const size = node.items.reduce<number>((sum, item) => sum + this.expandedSize(item), 1);
     this.sizeByCollection.set(node, size);
@@ -76,9 +76,9 @@ export class YamlTree {
     if (!isMap(map)) return undefined;
     const direct = map.items.findLast((pair) => isScalar(pair.key) && String(pair.key.value) === key);
     if (direct !== undefined) return direct;
-    const merges = map.items.filter((pair) => isScalar(pair.key) && pair.key.source === '<<').map(({ value }) => this.resolve(value));
-    const merged = merges.flatMap((value) => (isSeq(value) ? value.items : [value]));
-    return merged.map((source) => this.pairIn(this.resolve(source), key)).find((pair) => pair !== undefined);
+    const mergeValues = map.items.filter((pair) => isScalar(pair.key) && pair.key.source === '<<').map(({ value }) => this.resolve(value));
+    const includedMaps = mergeValues.flatMap((value) => (isSeq(value) ? value.items : [value]));
+    return includedMaps.map((source) => this.pairIn(this.resolve(source), key)).find((pair) => pair !== undefined);
   }
 }
 

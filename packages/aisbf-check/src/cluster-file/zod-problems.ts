@@ -27,11 +27,13 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
   const path = issue.path.filter((step) => typeof step !== 'symbol');
   switch (issue.code) {
     case 'unrecognized_keys': {
-      const known = keysOf(schemaAt(schema, path));
+      const allowedKeys = keysOf(schemaAt(schema, path));
       return issue.keys.map((key) => ({
         path: [...path, key],
         at: 'key',
-        message: key.includes(':') ? 'a space is missing after the colon' : `unknown key${didYouMean(key, known) || suggestKeys(known)}`,
+        message: key.includes(':')
+          ? 'a space is missing after the colon'
+          : `unknown key${didYouMean(key, allowedKeys) || suggestKeys(allowedKeys)}`,
       }));
     }
     case 'invalid_type': {
@@ -40,8 +42,8 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
       const looksLikeKeyAndValue = typeof found === 'string' && /^\w+:[^\s/]/.test(found);
       const lacksSpace = issue.expected === 'object' && looksLikeKeyAndValue;
       const hint = lacksSpace ? ': a space is missing after the colon' : quotingHint(issue.expected, found);
-      const subject = isWholeFile && path.length === 0 ? 'the file ' : '';
-      const message = `${subject}must be ${describeType(issue.expected)}, not ${describeType(kindOf(found))}${hint}`;
+      const prefix = isWholeFile && path.length === 0 ? 'the file ' : '';
+      const message = `${prefix}must be ${describeType(issue.expected)}, not ${describeType(kindOf(found))}${hint}`;
       return [{ path, at: 'value', message }];
     }
     case 'invalid_value': {
@@ -52,12 +54,14 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
     }
     case 'invalid_union': {
       const found = valueAt(value, path);
-      const nearest = nearestBranch(issue.errors, found);
-      if (nearest === undefined) {
+      const branchIssues = issuesOfMatchingBranch(issue.errors, found);
+      if (branchIssues === undefined) {
         const message = found === undefined ? 'is missing' : `cannot be ${describeType(kindOf(found))}`;
         return [{ path, at: 'value', message }];
       }
-      return nearest.flatMap((inner) => translateIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile));
+      return branchIssues.flatMap((inner) =>
+        translateIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile),
+      );
     }
     default:
       return [{ path, at: 'value', message: issue.message }];
@@ -68,16 +72,23 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
 function quotingHint(expected: string, found: unknown): string {
   if (expected === 'string' && (typeof found === 'number' || typeof found === 'boolean')) return ': put it in quotes';
   if (typeof found !== 'string') return '';
-  if (expected === 'object' && /^(\w+:\/\/|\$\{\w*URL\})/.test(found)) return ': write { url: ADDRESS }';
+  const looksLikeUrl = /^(\w+:\/\/|\$\{\w*URL\})/.test(found);
+  if (expected === 'object' && looksLikeUrl) return ': write { url: ADDRESS }';
   if (expected === 'number' && /^\d/.test(found)) return ': write digits only, without quotes, separators or a unit';
   return expected === 'boolean' && /^(true|false)$/.test(found) ? ': remove the quotes' : '';
 }
 
-/** Picks the branch of a union that matches the type of the value, so that an object gets its own errors and not "expected string". */
-function nearestBranch(errors: readonly (readonly z.core.$ZodIssue[])[], found: unknown): readonly z.core.$ZodIssue[] | undefined {
+/**
+ * Returns the issues of the union's branch that has the same type as the value. For a union of a string and an object, an invalid object
+ * then gets errors about its keys, instead of "expected string".
+ */
+function issuesOfMatchingBranch(
+  issuesByBranch: readonly (readonly z.core.$ZodIssue[])[],
+  found: unknown,
+): readonly z.core.$ZodIssue[] | undefined {
   if (found === undefined) return undefined;
   const isWrongType = (issue: z.core.$ZodIssue): boolean => issue.code === 'invalid_type' && issue.path.length === 0;
-  return errors.find((branch) => !branch.some(isWrongType));
+  return issuesByBranch.find((branch) => !branch.some(isWrongType));
 }
 
 function valueAt(value: unknown, path: Path): unknown {
@@ -92,14 +103,14 @@ function valueAt(value: unknown, path: Path): unknown {
 
 /** Returns the schema that validates the value at `path`. It looks through optionals, defaults, transforms and unions. */
 function schemaAt(schema: z.core.$ZodType, path: Path): z.core.$ZodType | undefined {
-  const [step, ...rest] = path;
-  const bare = unwrap(schema);
-  if (step === undefined) return bare;
-  if (bare instanceof z.ZodArray) return schemaAt(bare.element, rest);
-  if (bare instanceof z.ZodRecord) return schemaAt(bare.valueType, rest);
-  if (bare instanceof z.ZodObject) {
-    const inner: z.core.$ZodType | undefined = bare.shape[String(step)];
-    return inner === undefined ? undefined : schemaAt(inner, rest);
+  const [step, ...remainingPath] = path;
+  const unwrapped = unwrap(schema);
+  if (step === undefined) return unwrapped;
+  if (unwrapped instanceof z.ZodArray) return schemaAt(unwrapped.element, remainingPath);
+  if (unwrapped instanceof z.ZodRecord) return schemaAt(unwrapped.valueType, remainingPath);
+  if (unwrapped instanceof z.ZodObject) {
+    const inner: z.core.$ZodType | undefined = unwrapped.shape[String(step)];
+    return inner === undefined ? undefined : schemaAt(inner, remainingPath);
   }
   return undefined;
 }
@@ -120,7 +131,7 @@ function unwrap(schema: z.core.$ZodType): z.core.$ZodType {
 
 const keysOf = (schema: z.core.$ZodType | undefined): readonly string[] => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []);
 
-const suggestKeys = (known: readonly string[]): string => (known.length === 0 ? '' : `; use one of ${known.join(', ')}`);
+const suggestKeys = (allowedKeys: readonly string[]): string => (allowedKeys.length === 0 ? '' : `; use one of ${allowedKeys.join(', ')}`);
 
 function kindOf(value: unknown): string {
   if (value === null) return 'null';

@@ -51,23 +51,23 @@ export interface RunCommandOptions extends ReportOptions {
 }
 
 /** Parses a comma-separated option value and appends it to the earlier values, so that the option can be repeated. */
-export const list = (value: string, before: readonly string[] = []): readonly string[] => [
-  ...before,
+export const list = (value: string, earlierValues: readonly string[] = []): readonly string[] => [
+  ...earlierValues,
   ...value.split(',').filter((word) => word !== ''),
 ];
 
 /** Collects one value for each use of an option. `--spec` needs this, because the name of a spec (a user-written test) may contain commas. */
-const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+const repeatable = (value: string, earlierValues: readonly string[] = []): readonly string[] => [...earlierValues, value];
 
 /** Parses the value of `--allow`, a comma-separated list of permitted side effects, and appends it to the earlier values. */
-export function allowances(value: string, before: readonly Allowance[] = []): readonly Allowance[] {
-  const words = list(value).map((word) => {
+export function allowances(value: string, earlierValues: readonly Allowance[] = []): readonly Allowance[] {
+  const parsed = list(value).map((word) => {
     const known = ALLOWANCES.find((allowance) => allowance === word);
     if (known === undefined)
       throw new InvalidArgumentError(`There is no '${word}'${didYouMean(word, ALLOWANCES)}; choose from ${ALLOWANCES.join(', ')}.`);
     return known;
   });
-  return [...before, ...words];
+  return [...earlierValues, ...parsed];
 }
 
 function parseShard(value: string): ShardOf {
@@ -123,12 +123,15 @@ export const withClusterArgument = (command: Command): Command =>
   command.argument('[file]', 'cluster file, the same as --cluster').hook('preAction', () => {
     const [file] = command.args;
     if (file === undefined) return;
-    const named: unknown = command.getOptionValue('cluster');
-    if (named !== undefined && named !== file) command.error(`error: two cluster files are named, '${file}' and '${named}'`);
+    const fromOption: unknown = command.getOptionValue('cluster');
+    if (fromOption !== undefined && fromOption !== file) command.error(`error: two cluster files are named, '${file}' and '${fromOption}'`);
     command.setOptionValue('cluster', file);
   });
 
-/** Adds `--shard`. Commands that store or announce results must not have it, because one shard alone cannot name a root cause. */
+/**
+ * Adds `--shard`, which splits a run across machines. One shard sees too little to name a root cause, so commands that store results or
+ * send notifications must not have this option.
+ */
 export const withShardOption = (command: Command): Command =>
   command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
 
@@ -143,9 +146,9 @@ export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>
  */
 export function recordPath(option: string | undefined, cluster: Pick<Cluster, 'name'>, { cwd, now, stderr }: Io): string | undefined {
   if (option !== undefined) {
-    const named = resolve(cwd, option);
-    checkWritable('run record', '--record FILE', named);
-    return named;
+    const requestedPath = resolve(cwd, option);
+    checkWritable('run record', '--record FILE', requestedPath);
+    return requestedPath;
   }
   const safeName = cluster.name.replace(/[^A-Za-z0-9._-]+/g, '-');
   const path = join(cwd, 'reports', `${safeName}-${now().toISOString().replace(/[:.]/g, '-')}.ndjson`);

@@ -16,10 +16,11 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
     throw new UsageError(
       'Failed to run a shard: --seed is missing. Please give all shards of a run the same seed, such as --seed "$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT".',
     );
-  // The API that the nodes offer (their contract) may not be known yet, so the number of shards must suit every possible one.
+  // A contract describes the API of an AISBF release. The run may detect its contract only later, so the shards must suit each candidate.
   const maxShardsByContract = possibleContracts(cluster).map((contract) => {
     const ctx = { cluster, contract, seed };
-    const plan = planRun(selected.checks, ctx, selectionOf(selected), () => undefined);
+    const ignoreProblem = (): void => undefined;
+    const plan = planRun(selected.checks, ctx, selectionOf(selected), ignoreProblem);
     return maxShardCount(ctx, plan);
   });
   const maxShards = Math.min(...maxShardsByContract);

@@ -5,8 +5,14 @@ import { allureEnvironment, allureRun } from '../../report/allure/run-view.js';
 import type { Assessment } from '../../report/assessment.js';
 import { OutputError } from '../process/exit-codes.js';
 
-/** Matches the files that Allure writes. No other file in the folder may be removed. */
-const RESULT_NAME = /^[0-9a-f-]{36}-(result|container|globals)\.json$|^[0-9a-f-]{36}-attachment(\.[a-z0-9]+)?$|^environment\.properties$/;
+/** The names of the files that Allure writes. The first two kinds begin with a UUID. No other file in the folder may be removed. */
+const ALLURE_FILE_PATTERNS = [
+  /^[0-9a-f-]{36}-(result|container|globals)\.json$/,
+  /^[0-9a-f-]{36}-attachment(\.[a-z0-9]+)?$/,
+  /^environment\.properties$/,
+];
+
+const isAllureFile = (name: string): boolean => ALLURE_FILE_PATTERNS.some((pattern) => pattern.test(name));
 
 export const allureWriteError = (folder: string, cause: unknown): OutputError => {
   const why = cause instanceof Error ? cause.message : String(cause);
@@ -35,8 +41,8 @@ export async function checkAllureFolder(folder: string): Promise<void> {
  */
 export async function clearAllure(folder: string): Promise<void> {
   try {
-    const old = (await readdir(folder)).filter((name) => RESULT_NAME.test(name));
-    await Promise.all(old.map((name) => rm(join(folder, name), { force: true })));
+    const oldFiles = (await readdir(folder)).filter(isAllureFile);
+    await Promise.all(oldFiles.map((name) => rm(join(folder, name), { force: true })));
   } catch (cause) {
     throw allureWriteError(folder, cause);
   }

@@ -7,7 +7,7 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { isUrlDestination, originForMessages } from './report-address.js';
 
-/** The default folder for Allure results. It is a subfolder, because each folder in `reports/allure-results` becomes a report of its own. */
+/** The default folder for Allure results. Each subfolder of `reports/allure-results` becomes a separate Allure report. */
 const ALLURE_FOLDER = 'reports/allure-results/gate';
 
 /** One report and its destination. A file is given by its absolute path. */
@@ -63,7 +63,7 @@ function describeDestination(destination: string): string {
 function assertDistinctDestinations(outputs: readonly Output[]): void {
   const taken = new Map<string, Output>();
   for (const output of outputs) {
-    // Several reports may share stderr, which no program parses. Reports to services each have their own endpoint.
+    // Several reports may share stderr, because no program parses it. A service, such as an OTLP collector, has its own endpoint.
     if (output.to === 'stderr' || output.to === 'service') continue;
     const destination = fileOf(output) ?? urlOf(output) ?? String(output.to);
     const other = taken.get(destination);
@@ -82,8 +82,8 @@ function allureFolder(requests: readonly ReportRequest[], cwd: string): string |
 }
 
 /**
- * Decides which reports a command writes, and where. An option overrides the destination of a default format, and a report that is
- * requested on stdout replaces the default one there.
+ * Decides which reports a command writes, and where. Options take precedence over the defaults. If an option requests a default format,
+ * the option's destination is used. If an option sends a report to stdout, the default report for stdout is dropped.
  * @param defaultFormats the formats that the command writes without any option
  * @throws {UsageError} if two reports have the same destination
  */

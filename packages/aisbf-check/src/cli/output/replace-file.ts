@@ -7,7 +7,8 @@ const IN_PLACE_ERROR_CODES: readonly unknown[] = ['EACCES', 'EPERM', 'EROFS', 'E
 
 /**
  * Replaces a file atomically by renaming a temporary file, so that no reader sees partial content. The temporary name ends in `.tmp`,
- * because node_exporter reads every `*.prom` at each scrape (https://github.com/prometheus/node_exporter, "Textfile Collector").
+ * because the file may hold Prometheus metrics, and node_exporter would read a half-written `*.prom` file
+ * (https://github.com/prometheus/node_exporter, "Textfile Collector").
  */
 export async function replaceFile(path: string, text: string): Promise<void> {
   const existing = lstatSync(path, { throwIfNoEntry: false });

@@ -40,7 +40,7 @@ export async function writeFiles(
   io: Io,
 ): Promise<void> {
   const { cwd, env } = io;
-  const summary = env[JOB_SUMMARY_VARIABLE] ? resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : undefined;
+  const jobSummaryFile = env[JOB_SUMMARY_VARIABLE] ? resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : undefined;
   for (const output of reports) {
     const file = fileOf(output);
     if (file === undefined) continue;
@@ -49,7 +49,7 @@ export async function writeFiles(
     const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
     try {
       makeFolder(dirname(file));
-      const write = file === summary ? appendFile : replaceFile;
+      const write = file === jobSummaryFile ? appendFile : replaceFile;
       await write(file, text);
     } catch (cause) {
       const why = messageOf(cause);
@@ -60,7 +60,7 @@ export async function writeFiles(
   }
 }
 
-/** Prints the reports that go to stderr and stdout. `all` selects their long form. */
+/** Prints the reports that go to stderr and stdout. With `all`, they list every failed test case separately. */
 export async function printReports({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
   const context = { all, folderInRepository: folderInRepository(io) };
   for (const { reporter, to } of reports) {

@@ -16,8 +16,8 @@ const KNOWN_CODES: readonly number[] = [EXIT.usage, EXIT.crash, EXIT.output, EXI
 function exitCodeOf(error: unknown): number {
   if (error instanceof ClusterFileError) return EXIT.configuration;
   if (error instanceof UsageError) return EXIT.usage;
-  const ownCode = error instanceof Error && 'exitCode' in error ? error.exitCode : undefined;
-  return typeof ownCode === 'number' && KNOWN_CODES.includes(ownCode) ? ownCode : EXIT.crash;
+  const declaredCode = error instanceof Error && 'exitCode' in error ? error.exitCode : undefined;
+  return typeof declaredCode === 'number' && KNOWN_CODES.includes(declaredCode) ? declaredCode : EXIT.crash;
 }
 
 /** Returns the name of the package if the error is a failed import. Users install optional packages, such as Allure's, themselves. */
@@ -31,7 +31,7 @@ function messageOf(error: unknown): string {
   if (missing !== undefined)
     return `Failed to load ${missing}: this command needs it, and it is not installed. Please run: ${installCommand([missing])}`;
   const message = error instanceof Error ? error.message : String(error);
-  // A message in this form was written for users. Any other message comes from an unexpected error.
+  // Messages that were written for users begin with "Failed to". Any other message comes from an unexpected error.
   if (/^Failed to /.test(message)) return message;
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;
 }

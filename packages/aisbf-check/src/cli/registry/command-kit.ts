@@ -3,8 +3,8 @@ import type { Complaint } from '../doctor/complaint.js';
 import type { Io } from '../process/io.js';
 
 /**
- * What an optional package needs to build its commands. The package must use these classes instead of importing its own copy of the
- * library `commander`, because they come from the copy that parses the arguments.
+ * The tools that an optional package needs to build its commands. The package must use these classes and must not import `commander`
+ * itself. An import could load another copy of that library than the copy that parses the arguments.
  */
 export interface CommandKit {
   readonly Command: typeof Command;
@@ -16,6 +16,6 @@ export interface CommandKit {
 /** The interface of a package that adds commands to `aisbf-check`. */
 export interface CommandPackage {
   commands(kit: CommandKit): readonly Command[];
-  /** Checks the prerequisites of these commands on this machine. Each `Complaint` is one line, good or bad, of `aisbf-check doctor`. */
+  /** Checks the prerequisites of these commands on this machine, for `aisbf-check doctor`. A `Complaint` is a passed or failed check. */
   examine(): Promise<readonly Complaint[]>;
 }

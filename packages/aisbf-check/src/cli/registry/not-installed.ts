@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { joinAllNames } from '../../diagnose/describe/suspect-names.js';
 import { EXIT } from '../process/exit-codes.js';
 
-/** This project does not own these names on the public registry, so no message may advise installing them by name. */
+/** The packages of this project. It does not own their names on the npm registry, so `npm install NAME` could fetch a stranger's code. */
 const OWN_PACKAGES: readonly string[] = ['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'];
 
 /** Returns the instruction for installing packages, each given as `NAME` or `NAME@VERSION`. */
@@ -25,10 +25,12 @@ export class NotInstalled extends Error {
    * @param companions other packages that must be installed together with the missing ones, so that imports between them resolve
    */
   constructor(command: string, packages: Readonly<Record<string, string>>, companions: Readonly<Record<string, string>> = {}) {
-    const names = Object.keys(packages);
-    const all = Object.entries({ ...packages, ...companions }).map(([name, version]) => `${name}@${version}`);
-    const install = installCommand(all);
-    super(`Failed to run ${command}: ${joinAllNames(names)} ${names.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`);
+    const missingNames = Object.keys(packages);
+    const packagesToInstall = Object.entries({ ...packages, ...companions }).map(([name, version]) => `${name}@${version}`);
+    const install = installCommand(packagesToInstall);
+    super(
+      `Failed to run ${command}: ${joinAllNames(missingNames)} ${missingNames.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`,
+    );
     this.install = install;
   }
 }

@@ -35,8 +35,8 @@ export function replayText(cases: readonly ReplayedCase[]): string {
     const label = OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH);
     return why === '' ? `${label}${id}` : `${label}${id}  ${why}`;
   });
-  const fixed = cases.filter(({ outcome }) => outcome === 'fixed').length;
-  return `${[...lines, '', `${fixed} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
+  const fixedCount = cases.filter(({ outcome }) => outcome === 'fixed').length;
+  return `${[...lines, '', `${fixedCount} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
 }
 
 /** Options of `replay`. */
@@ -55,7 +55,7 @@ export interface ReplayOptions {
 
 /** Whether a test case passes the filters `--test-case`, `--node` and `--via`. */
 function isWanted({ id, cell: testCase }: JudgedCase, options: ReplayOptions): boolean {
-  // `entry` says whether the requests go to a node directly or through the balancer. A test case with only a node counts as direct.
+  // `entry` is `direct` or `balancer`. A test case that names a node but has no `entry` counts as direct.
   const via = testCase.entry ?? (testCase.node === undefined ? undefined : 'direct');
   const matchesId = options.testCase === undefined || options.testCase.includes(id);
   const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === testCase.node);
@@ -75,14 +75,14 @@ function recordedClusterFile({ started: { cluster } }: RunRecord, { env, cwd }: 
  */
 function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
   const runs = record.merged?.by === 'vantage' ? record.merged.parts : [record];
-  const names = runs.map(({ started }) => started.vantage).filter((name) => name !== undefined);
+  const vantageNames = runs.map(({ started }) => started.vantage).filter((name) => name !== undefined);
   const selected = runs.find(({ started }) => started.vantage === vantage);
   if (selected !== undefined) return selected;
   if (runs.length === 1 && vantage === undefined) return record;
   const reason =
-    names.length === 0
+    vantageNames.length === 0
       ? 'it names no vantage point. Please omit --vantage'
-      : `it is of ${names.join(' and ')}. Please run it at one of them, with --vantage ${names[0]}`;
+      : `it is of ${vantageNames.join(' and ')}. Please run it at one of them, with --vantage ${vantageNames[0]}`;
   throw new UsageError(`Failed to replay the record${vantage === undefined ? '' : ` from ${vantage}`}: ${reason}.`);
 }
 
@@ -92,9 +92,9 @@ const MAX_ADDRESSES = 5;
 /** Returns a description such as `shop at 10.0.0.10:80, 10.0.0.11:17765`. */
 function describeCluster(cluster: Cluster): string {
   const addresses = addressesOf(cluster);
-  const hidden = addresses.length - MAX_ADDRESSES;
+  const omittedCount = addresses.length - MAX_ADDRESSES;
   if (addresses.length === 0) return cluster.name;
-  return `${cluster.name} at ${addresses.slice(0, MAX_ADDRESSES).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
+  return `${cluster.name} at ${addresses.slice(0, MAX_ADDRESSES).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
 }
 
 /** @throws {UsageError} if the record comes from another cluster and `--other-cluster` is not set */
@@ -108,7 +108,7 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
 /** Runs the failed test cases of a stored run again, and prints for each one whether it is fixed. Exits 0 only if all are. */
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
-  // `subjectOf` loads the cluster file and its checks.
+  // `subjectOf` loads the cluster file and the checks to run against that cluster.
   const { cluster, checks } = await subjectOf({
     cluster: options.cluster ?? recordedClusterFile(record, io),
     allow: options.allow,
@@ -118,12 +118,12 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   // `assess` evaluates the stored record. `cells` are its test cases, and `verdict` is the result of each.
   const { cells: recordedCases } = assess(record, checks, { now: io.now() }).view;
   const failed = recordedCases.filter(({ verdict: result }) => result.status === 'fail');
-  const wanted = failed.filter((judged) => isWanted(judged, options));
-  if (wanted.length === 0) {
+  const casesToReplay = failed.filter((judged) => isWanted(judged, options));
+  if (casesToReplay.length === 0) {
     const why = failed.length === 0 ? 'none failed in it' : 'none of those that failed in it is selected';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
-  const ids = new Set(wanted.map(({ id }) => id));
+  const ids = new Set(casesToReplay.map(({ id }) => id));
   const newRecordPath = recordPath(options.record, cluster, io);
   io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${describeCluster(cluster)}\n`);
   using interrupt = onInterrupt(io.stderr);
@@ -137,7 +137,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     signal: interrupt.signal,
     onTestData: interrupt.onTestData,
   });
-  const cases = wanted.map((failedCase) => {
+  const cases = casesToReplay.map((failedCase) => {
     const replayed = replayView.cells.find(({ id }) => id === failedCase.id);
     return replayedCase(failedCase, replayed);
   });
