@@ -1,7 +1,7 @@
-/** The symptom of a page that fits none of the 4 symptoms in AISBF's troubleshooting playbook. */
+/** A page has this text as its `symptom` if none of the 4 symptoms in AISBF's troubleshooting playbook fits. */
 export const NO_SYMPTOM = 'none of the four';
 
-/** This note follows each command that starts a lab. */
+/** Pages print this note after each command that starts a lab. */
 export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see `aisbf-check explain install`.';
 
 /** A documentation page that `aisbf-check explain` can print. */

@@ -18,8 +18,8 @@ function renderCodeBlock(code: string): string {
   return `${lines.join('\n')}\n\n`;
 }
 
-/** Wraps a list item, because marked-terminal wraps only paragraphs. */
-function wrapItem(line: string, width: number): string {
+/** Wraps a long line and keeps its list indentation, because marked-terminal wraps only paragraphs. Code and tables are not wrapped. */
+function wrapLine(line: string, width: number): string {
   if (line.includes(CODE_MARKER)) return line.replace(CODE_MARKER, '');
   const plain = stripVTControlCharacters(line);
   if (plain.length <= width || TABLE_LINE.test(plain)) return line;
@@ -43,7 +43,7 @@ export async function renderMarkdown(text: string, { color, width }: { readonly 
   const rendered = (await marked.parse(text)).replace(/\n{3,}/g, '\n\n').trim();
   const wrapped = rendered
     .split('\n')
-    .map((line) => wrapItem(line, width))
+    .map((line) => wrapLine(line, width))
     .join('\n');
   return `${color ? wrapped : stripVTControlCharacters(wrapped)}\n`;
 }

@@ -7,7 +7,7 @@ import { hitLines, listPages } from './list-pages.js';
 import type { Page } from './page.js';
 import { allPages, joinPages, pagesWithId } from './pages.js';
 
-/** Earlier versions had pages with these ids. The values are their current names in `docs/internals`. */
+/** Earlier versions had these pages. Each entry maps the old page id to the name of its file in `docs/internals`. */
 const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['architecture', 'architecture'],
   ['bad-targets', 'bad-targets'],

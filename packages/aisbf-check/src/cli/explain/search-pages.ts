@@ -3,10 +3,11 @@ import type { Page } from './page.js';
 
 const STOP_WORDS = new Set('a an and are as at be by for from has have in is it its of on or that the to was were with'.split(' '));
 
-/** Shorter words are matched literally: they keep a final `s`, and do not match as a prefix. */
+/** A word needs this many letters before its plural `s` is removed, and before it matches longer words that start with it. */
 const MIN_STEM_LENGTH = 4;
-/** In words of at least this length, a share of `MAX_TYPO_RATIO` of the letters may be misspelt. */
+/** A word needs this many letters before typos are tolerated. */
 const MIN_FUZZY_LENGTH = 5;
+/** This share of a word's letters may be misspelt. */
 const MAX_TYPO_RATIO = 0.2;
 
 /** Normalises a search term: `keys` and `key's` become `key`. Returns null for a stop word. */
@@ -16,10 +17,9 @@ function normaliseTerm(word: string): string | null {
   return plain.length >= MIN_STEM_LENGTH ? plain.replace(/(?<!s)s$/, '') : plain;
 }
 
-/** A user who describes a problem wants its cause, so symptoms and findings rank above checks and faults. */
+/** The score multiplier for each kind of page. Symptoms and findings (root causes) rank highest, because users search for causes. */
 const BOOST: Readonly<Partial<Record<Page['kind'], number>>> = { symptom: 3, finding: 4 };
 
-/** Returns the factor by which the score of a page is multiplied. */
 const boostOf = (page: Page | undefined): number => (page && BOOST[page.kind]) ?? 1;
 
 export interface Hit {

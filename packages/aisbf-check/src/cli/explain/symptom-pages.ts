@@ -82,7 +82,10 @@ const omittedNote = (count: number, where: string): string => (count <= 0 ? '' :
 
 const bullets = (pages: readonly Page[]): string => pages.map(({ id, layer, summary }) => `- \`${id}\` (${layer}): ${summary}`).join('\n');
 
-/** Builds an `explain` page for each symptom, with the playbook's advice, the main findings, and lab faults that reproduce it. */
+/**
+ * Builds an `explain` page for each symptom, with the playbook's advice, the main findings, and lab faults that reproduce the symptom.
+ * @param pages the other pages, from which the findings and faults are taken
+ */
 export function symptomPages(pages: readonly Page[]): readonly Page[] {
   return symptomRows.map(({ id, symptom, layer, firstCheck }) => {
     const pagesOfSymptom = pages.filter((page) => page.symptom === symptom);

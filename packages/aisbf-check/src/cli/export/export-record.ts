@@ -24,19 +24,27 @@ export interface RecordExport {
   readonly text: string;
   /** The number of distinct words, addresses and texts that were replaced. */
   readonly replaced: number;
-  /** The number of test results that are stored explicitly, because the filtered responses no longer produce them. */
+  /** The number of test results that the export stores, because the recipient cannot recompute them. */
   readonly judged: number;
   /** True if the export produces the same findings as the original record. */
   readonly isFaithful: boolean;
 }
 
-/** Returns each finding's id and what it blames (`culprits`). Blamed specs (user-written tests) are dropped, because an export renames them. */
+/** Returns the id and the suspected components (`culprits`) of each finding, for comparing an export with its original. */
 const findingsOf = ({ document }: Assessment): unknown =>
-  document.findings.map(({ id, culprits }) => ({ id, culprits: culprits.filter(({ factor: kind }) => kind !== 'spec') }));
+  document.findings.map(({ id, culprits }) => ({
+    id,
+    // An export renames the specs (user-written tests), so their names cannot be compared.
+    culprits: culprits.filter(({ factor: kind }) => kind !== 'spec'),
+  }));
 
-/** Returns a `judged` event for each result that the recipient cannot recompute: of specs, of custom checks, or changed by the filter. */
-function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
+/**
+ * Returns the test results that the recipient cannot recompute, as `judged` events for the record.
+ * These are the results of specs, the results of custom checks, and any result that the filter has changed.
+ */
+function resultsToStore(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const builtInIds = new Set(allChecks.map(({ id }) => id));
+  // A record calls a test case `cell`, and its result `verdict`.
   const { cells: originalCases } = original;
   const { cells: filteredCases } = filtered;
   return originalCases.flatMap(({ id, cell: testCase, verdict: result }, index) => {
@@ -45,14 +53,14 @@ function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter)
     const isBuiltIn = builtInIds.has(testCase.check);
     const canBeRecomputed = isBuiltIn && testCase.check !== SPECS_CHECK && isSame;
     if (canBeRecomputed) return [];
-    // The result code of a custom check is its author's text, so it is filtered like any other.
+    // The author of a custom check chooses its result codes, so those codes may be private and are filtered.
     const unfilteredFields = isBuiltIn ? { status: result.status, code: result.code } : { status: result.status };
     const storedResult = Object.assign({}, mapTexts(result, filter.text), unfilteredFields);
     return [{ type: 'judged', cell: id, verdict: storedResult }];
   });
 }
 
-/** Renders the comment lines at the top of an export: the short report, and what was removed. `COMMENT_PREFIX` is the comment sign. */
+/** Renders the comment lines at the top of an export: the short report, and what was removed. */
 function headerComments(
   { view, document }: Assessment,
   { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,
@@ -83,22 +91,24 @@ export function exportRecord(
   { words, name, now }: { readonly words: ReadonlySet<string>; readonly name: string; readonly now: Date },
 ): RecordExport {
   const originalAssessment = assess(record, checks, { now });
-  const anonymous = withoutSpecTexts(record, checks, words);
-  const filter = filterFor(anonymous, words);
+  const recordWithoutSpecTexts = withoutSpecTexts(record, checks, words);
+  const filter = filterFor(recordWithoutSpecTexts, words);
   // A merged record consists of several runs (`parts`). Each run is evaluated separately, so each needs its own stored results.
-  const runs = (anonymous.merged?.parts ?? [anonymous]).map((run) => {
+  const runs = recordWithoutSpecTexts.merged?.parts ?? [recordWithoutSpecTexts];
+  const exportedRuns = runs.map((run) => {
     const events = filteredEvents(run, filter);
+    // `judgeRecord` computes the test results. `contractOf` looks up the API description of an AISBF release.
     const original = judgeRecord(run, checks, contractOf);
     const filtered = judgeRecord(recordOf(events), checks, contractOf);
-    return { events, judged: resultsToKeep(original, filtered, filter) };
+    return { events, storedResults: resultsToStore(original, filtered, filter) };
   });
-  const allEvents = runs.flatMap(({ events, judged }) => [...events, ...judged]);
-  const exported = assess(recordOf(allEvents), allChecks, { now });
-  const result = {
+  const allEvents = exportedRuns.flatMap(({ events, storedResults }) => [...events, ...storedResults]);
+  const exportAssessment = assess(recordOf(allEvents), allChecks, { now });
+  const summary = {
     replaced: filter.replaced(),
-    judged: runs.flatMap(({ judged }) => judged).length,
-    isFaithful: isDeepStrictEqual(findingsOf(exported), findingsOf(originalAssessment)),
+    judged: exportedRuns.flatMap(({ storedResults }) => storedResults).length,
+    isFaithful: isDeepStrictEqual(findingsOf(exportAssessment), findingsOf(originalAssessment)),
   };
-  const text = [headerComments(exported, result, name), ...allEvents.map((event) => JSON.stringify(event))].join('\n');
-  return { ...result, text: `${text}\n` };
+  const text = [headerComments(exportAssessment, summary, name), ...allEvents.map((event) => JSON.stringify(event))].join('\n');
+  return { ...summary, text: `${text}\n` };
 }

@@ -1,7 +1,7 @@
 import { parseJson } from '../../model/json-text.js';
 import type { WordFilter } from './word-filter.js';
 
-/** These properties hold prompts and completions, possibly another client's. Each value becomes one placeholder (`filter.whole`). */
+/** These properties hold prompts and completions, which may be private. `filter.whole` replaces each value with a single placeholder. */
 const CHAT_TEXT_PROPERTIES = new Set(['content', 'reasoning', 'reasoning_content', 'arguments', 'text', 'refusal', 'input']);
 
 /** Anonymises the keys and strings of a JSON value. `property` is the name of the enclosing property, if there is one. */

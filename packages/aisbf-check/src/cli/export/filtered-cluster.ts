@@ -10,18 +10,18 @@ const KEPT_KEYS = new Set([
   ...['by', 'source', 'cachePrefix', 'responsePrefix'],
 ]);
 
-/** Converts the cluster to plain JSON, in which each secret appears only as its name. Two settings that an export must not hold are dropped. */
+/** Converts the cluster to plain JSON, without 2 fields that an export must not hold. A secret is serialised as its name, not its value. */
 const serialise = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
 
 /** Returns the strings under `KEPT_KEYS`, which are mostly ids. */
 export function keptClusterValues(cluster: Cluster): readonly string[] {
-  const ids: string[] = [];
+  const keptValues: string[] = [];
   // `mapTexts` is used only to visit every string.
   mapTexts(serialise(cluster), (text, key) => {
-    if (KEPT_KEYS.has(key)) ids.push(text);
+    if (KEPT_KEYS.has(key)) keptValues.push(text);
     return text;
   });
-  return ids;
+  return keptValues;
 }
 
 /** Anonymises the cluster for an export: addresses, paths, names of secrets and free text are replaced. */

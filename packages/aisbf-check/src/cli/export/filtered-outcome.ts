@@ -8,7 +8,7 @@ import type { WordFilter } from './word-filter.js';
 // Every kept field is listed by name, so a new response field stays out of exports until it is added here.
 
 /** A function that returns an anonymised copy of a value. */
-type Filtered<T> = (value: T, filter: WordFilter) => T;
+type Anonymiser<T> = (value: T, filter: WordFilter) => T;
 
 /** Filters keys and string values. Numbers are kept, because counts and times are the evidence. */
 function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter): Record<string, T | string> {
@@ -19,14 +19,15 @@ function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter):
 const filterStrings = (map: Readonly<Record<string, string>>, filter: WordFilter): Record<string, string> => filterEntries(map, filter);
 
 /** Filters the names of counters, and drops every value that is not a number. */
-const filterCounts: Filtered<Readonly<Record<string, number>>> = (counts, filter) => {
+const filterCounts: Anonymiser<Readonly<Record<string, number>>> = (counts, filter) => {
   const numericEntries = Object.entries(counts).filter(([, count]) => Number.isFinite(count));
   return Object.fromEntries(numericEntries.map(([name, count]) => [filter.text(name), count]));
 };
 
-/** Anonymises the measurements from watching Redis for a while. The `words` fields hold error messages. */
-const filterStoreWatch: Filtered<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
+/** Anonymises the latencies and errors that were measured while Redis was monitored. The `words` fields hold error messages. */
+const filterStoreWatch: Anonymiser<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
   ...pick(measurements, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
+  // `lost` counts failed connections, and `denied` lists the commands that the account may not send.
   lost: { times: lost.times, words: lost.words.map(filter.text) },
   writes: { tried: writes.tried, refused: writes.refused, words: writes.words.map(filter.text) },
   denied: denied.map(filter.text),
@@ -35,7 +36,7 @@ const filterStoreWatch: Filtered<StoreWatch> = ({ lost, writes, denied, said: se
     : { said: { before: filterStrings(serverInfo.before, filter), now: filterStrings(serverInfo.now, filter) } }),
 });
 
-const filterCertificate: Filtered<Certificate> = ({ subject, issuer, altNames, fingerprint, ...dates }, filter) => ({
+const filterCertificate: Anonymiser<Certificate> = ({ subject, issuer, altNames, fingerprint, ...dates }, filter) => ({
   ...pick(dates, ['validFrom', 'validTo']),
   subject: filter.text(subject),
   issuer: filter.text(issuer),
@@ -43,65 +44,68 @@ const filterCertificate: Filtered<Certificate> = ({ subject, issuer, altNames, f
   fingerprint: filter.whole(fingerprint),
 });
 
-const filterResponse: Filtered<Response> = (answer, filter) => {
-  switch (answer.kind) {
+const filterResponse: Anonymiser<Response> = (response, filter) => {
+  switch (response.kind) {
     case 'http':
       return {
-        ...pick(answer, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs']),
-        // `whole` describes the original body, if `body` was reduced.
-        ...(answer.whole === undefined ? {} : { whole: { bytes: answer.whole.bytes, sha256: filter.whole(answer.whole.sha256) } }),
-        headers: filterStrings(answer.headers, filter),
-        body: filteredBody(answer.body, filter),
-        ...(answer.servedBy === undefined
+        ...pick(response, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs']),
+        // If the record keeps only a part of the body, the field `whole` has the size and hash of the full body.
+        ...(response.whole === undefined ? {} : { whole: { bytes: response.whole.bytes, sha256: filter.whole(response.whole.sha256) } }),
+        headers: filterStrings(response.headers, filter),
+        body: filteredBody(response.body, filter),
+        ...(response.servedBy === undefined
           ? {}
-          : { servedBy: { ...pick(answer.servedBy, ['node']), raw: filter.text(answer.servedBy.raw) } }),
+          : { servedBy: { ...pick(response.servedBy, ['node']), raw: filter.text(response.servedBy.raw) } }),
       };
     case 'sql':
-      return { ...pick(answer, ['kind', 'affected', 'tookMs', 'connectMs']), rows: answer.rows.map((row) => filterEntries(row, filter)) };
+      return {
+        ...pick(response, ['kind', 'affected', 'tookMs', 'connectMs']),
+        rows: response.rows.map((row) => filterEntries(row, filter)),
+      };
     case 'redis':
       return {
-        ...pick(answer, ['kind', 'ttl', 'idleSeconds', 'others', 'timeMs', 'truncated']),
-        ...(answer.keys === undefined ? {} : { keys: answer.keys.map(filter.text) }),
-        ...(answer.counts === undefined ? {} : { counts: filterCounts(answer.counts, filter) }),
-        ...(answer.watch === undefined ? {} : { watch: filterStoreWatch(answer.watch, filter) }),
+        ...pick(response, ['kind', 'ttl', 'idleSeconds', 'others', 'timeMs', 'truncated']),
+        ...(response.keys === undefined ? {} : { keys: response.keys.map(filter.text) }),
+        ...(response.counts === undefined ? {} : { counts: filterCounts(response.counts, filter) }),
+        ...(response.watch === undefined ? {} : { watch: filterStoreWatch(response.watch, filter) }),
       };
     case 'tls':
       return {
-        ...pick(answer, ['kind', 'protocol', 'untrusted', 'asksForCertificate']),
-        serverName: filter.text(answer.serverName),
-        chain: answer.chain.map((entry) => filterCertificate(entry, filter)),
-        ...(answer.wrongName === undefined ? {} : { wrongName: filter.text(answer.wrongName) }),
+        ...pick(response, ['kind', 'protocol', 'untrusted', 'asksForCertificate']),
+        serverName: filter.text(response.serverName),
+        chain: response.chain.map((entry) => filterCertificate(entry, filter)),
+        ...(response.wrongName === undefined ? {} : { wrongName: filter.text(response.wrongName) }),
       };
     case 'bracket':
-      // A bracket reads some state before and after it sends the requests under test (`stimuli`).
+      // This probe reads a store before, during (`meanwhile`) and after some HTTP requests. `stimuli` lists the ids of those requests.
       return {
         kind: 'bracket',
-        before: answer.before.map((outcome) => filteredOutcome(outcome, filter)),
-        stimuli: answer.stimuli.map(filter.text),
-        ...(answer.meanwhile && {
-          meanwhile: answer.meanwhile.map(({ outcome, ...times }) => ({
+        before: response.before.map((outcome) => filteredOutcome(outcome, filter)),
+        stimuli: response.stimuli.map(filter.text),
+        ...(response.meanwhile && {
+          meanwhile: response.meanwhile.map(({ outcome, ...times }) => ({
             ...pick(times, ['satisfied', 'atMs']),
             outcome: filteredOutcome(outcome, filter),
           })),
         }),
-        after: answer.after.map(({ outcome, ...times }) => ({
+        after: response.after.map(({ outcome, ...times }) => ({
           ...pick(times, ['satisfied', 'waitedMs']),
           outcome: filteredOutcome(outcome, filter),
         })),
-        problems: answer.problems.map(filter.text),
+        problems: response.problems.map(filter.text),
       };
     case 'convergence':
-      // A convergence probe changes the configuration (`made` is the outcome of that), and watches when each node sees the change.
+      // This probe makes configuration changes. `made` is the outcome of making a change, and `watched` says when each node showed it.
       return {
         kind: 'convergence',
-        changes: answer.changes.map(({ name, made, watched }) => ({ name, made: filteredOutcome(made, filter), watched })),
-        problems: answer.problems.map(filter.text),
+        changes: response.changes.map(({ name, made, watched }) => ({ name, made: filteredOutcome(made, filter), watched })),
+        problems: response.problems.map(filter.text),
       };
   }
 };
 
 /** Anonymises the outcome of a probe for an export, by replacing every word that is not on the filter's allowlist. */
-export const filteredOutcome: Filtered<Outcome> = (outcome, filter) => {
+export const filteredOutcome: Anonymiser<Outcome> = (outcome, filter) => {
   switch (outcome.kind) {
     case 'answered':
       return { kind: 'answered', answer: filterResponse(outcome.answer, filter) };

@@ -17,7 +17,7 @@ export function filterFor({ started, observations }: RunRecord, words: ReadonlyS
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
-/** Anonymises the last event of a run. `certain` identifies the findings at which a run stopped early. */
+/** Anonymises the last event of a run. If the run stopped at its first finding, `certain` identifies the findings confirmed by then. */
 const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, filter: WordFilter): unknown => ({
   ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
   ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
@@ -25,8 +25,7 @@ const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, filter: WordFi
 });
 
 /**
- * Returns the anonymised events of one run, in the order of a record: the start, the detected AISBF release (`decided`), the plan, each
- * request with its outcome, the repeated test cases, and the end.
+ * Returns the anonymised events of one run, in the order in which a record stores them.
  * Every kept field is listed by name, so a new field stays out of exports until it is added here.
  */
 export function filteredEvents(record: RunRecord, filter: WordFilter): readonly unknown[] {
@@ -36,7 +35,9 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
       ...pick(started, ['type', 'record', 'tool', 'at', 'seed', 'checks', 'selection', 'shard', 'vantage', 'unknownChecks']),
       cluster: filteredCluster(started.cluster, filter),
     },
+    // `decided` holds the detected AISBF release.
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
+    // `planned` and `repeated` list test cases (`cells`).
     ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'notApplicable', 'worstCase', 'share'])]),
     ...observations.map(({ question: request, outcome, ...timing }) => ({
       type: 'observed',

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkPages, docsFolder } from '../../model/package-info.js';
 
-/** The named file lists the vocabulary of AISBF, MySQL and Redis. It contains no name from a real cluster. */
+/** This file in `docs` lists the vocabulary of AISBF, MySQL and Redis. It contains no name from a real cluster. */
 const AISBF_WORDS_FILE = 'aisbf-words.txt';
 
 function readMarkdownFiles(folder: string): readonly string[] {

@@ -6,8 +6,9 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 export const REMOVED = 'removed';
 
 /** Removes the query, headers, body, SQL and Redis keys from the request of a spec, and keeps its target. */
-function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment: string) => boolean): ProbeRequest {
-  const common = { key, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
+function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segment: string) => boolean): ProbeRequest {
+  // A request stores its id as `key`. The `pick` calls list the fields that hold no text of the spec.
+  const common = { key: newId, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
   switch (request.kind) {
     case 'http': {
       const [path = ''] = request.path.split('?', 1);
@@ -24,25 +25,27 @@ function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment
     case 'redis':
       return { ...request, ...common, op: request.op.name === 'ttl' ? { name: 'ttl', key: REMOVED } : { name: 'scan', pattern: REMOVED } };
     default:
-      // Specs send no other kind of probe.
+      // Specs send no other kind of request.
       return request;
   }
 }
 
-/** Removes two texts from an outcome: why a request was not sent (`withheld`), which may name the spec, and errors that may quote SQL or keys. */
+/** Removes the messages that may quote the spec from the outcome of a request. */
 function anonymousOutcome({ question: request, outcome }: Observation): Outcome {
+  // A `withheld` request was not sent, and the reason may name the spec.
   if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
+  // An error of MySQL or Redis may quote the SQL or a Redis key.
   const isMysqlOrRedisError = outcome.kind === 'unanswered' && request.kind !== 'http';
   return isMysqlOrRedisError ? { ...outcome, message: REMOVED } : outcome;
 }
 
 /**
  * Anonymises one request of a spec (stored as `question`) and its outcome.
- * @param key the new id of the request; the original id contains the request's path
+ * @param newId replaces the id of the request, because the original id contains the request's path
  * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
  */
-export const anonymousObservation = (observation: Observation, key: string, isPublic: (segment: string) => boolean): Observation => ({
+export const anonymousObservation = (observation: Observation, newId: string, isPublic: (segment: string) => boolean): Observation => ({
   ...observation,
-  question: anonymousRequest(observation.question, key, isPublic),
+  question: anonymousRequest(observation.question, newId, isPublic),
   outcome: anonymousOutcome(observation),
 });

@@ -13,10 +13,10 @@ import { anonymousObservation, REMOVED } from './spec-requests.js';
 import { namesIn, wordFilter } from './word-filter.js';
 
 // Removes the texts of specs (user-written tests) from a run record, so that the record can be shared.
-// In a record, a test case is called `cell`, its result `verdict`, and a request `question`.
+// In a record, a test case is called `cell`, its result `verdict`, a request `question`, and the id of a request `key`.
 
 /** Returns a function that replaces each text with a numbered alias, such as `spec-1`. Equal texts stay equal, which the diagnosis needs. */
-function numbering(noun: string): (text: string) => string {
+function createAliasGenerator(noun: string): (text: string) => string {
   const names = new Map<string, string>();
   return (text) => {
     const name = names.get(text) ?? `${noun}-${names.size + 1}`;
@@ -26,19 +26,25 @@ function numbering(noun: string): (text: string) => string {
 }
 
 /** Creates the aliases of one export. All runs of a merged record share them, so that a spec has the same number in each run. */
-const newAliases = () => ({ spec: numbering('spec'), file: numbering('file'), request: numbering('request'), value: numbering('value') });
+const newAliases = () => ({
+  spec: createAliasGenerator('spec'),
+  file: createAliasGenerator('file'),
+  request: createAliasGenerator('request'),
+  value: createAliasGenerator('value'),
+});
 type Aliases = ReturnType<typeof newAliases>;
 
 /** Keeps the position in a spec file, and drops the source text. */
 const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ line, column, text: '' });
 
-/** Keeps how a step is run, and the model of a chat. Any other action becomes a dummy request. */
-const anonymousStep = ({ action, at, ...step }: SpecStep): SpecStep => ({
+/** Anonymises one step of a spec. A chat keeps only its model, and any other action becomes `GET /`. */
+const anonymousStep = ({ action, at: location, ...step }: SpecStep): SpecStep => ({
+  // `as` is the identity that runs the step, and `on` is its target.
   ...pick(step, ['effect', 'as', 'on', 'withinMs', 'timeoutMs']),
   action: action.kind === 'chat' ? { kind: 'chat', model: action.model, fields: {} } : { kind: 'request', method: 'GET', path: '/' },
   expect: [],
   captures: [],
-  at: withoutText(at),
+  at: withoutText(location),
 });
 
 const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
@@ -52,8 +58,8 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
   ...(spec.skip === undefined ? {} : { skip: REMOVED }),
 });
 
-/** Anonymises the result of a spec. `keyOf` maps the id of a request to its alias. */
-function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string) => string): TestResult {
+/** Anonymises the result of a spec. Its `evidence` is a list of request ids. */
+function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest: (requestId: string) => string): TestResult {
   const { file, expected, received } = result.data;
   const comparedValues =
     typeof expected === 'string' && typeof received === 'string'
@@ -62,7 +68,7 @@ function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string
   return {
     ...result,
     reason: comparedValues === undefined ? result.code : `expected ${comparedValues.expected}, got ${comparedValues.received}`,
-    evidence: result.evidence.map(keyOf),
+    evidence: result.evidence.map(aliasIfSpecRequest),
     data: {
       ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson', 'message', 'need']),
       ...(typeof file === 'string' && { file: alias.file(file) }),
@@ -71,71 +77,86 @@ function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string
   };
 }
 
+type EndEvent = NonNullable<RunRecord['ended']>;
+
+/** Anonymises the last event of a run. `certain` identifies the findings at which the run stopped early. */
+const anonymousEndEvent = (ended: EndEvent, replaceSpecNames: (text: string) => string): EndEvent => ({
+  ...ended,
+  ...(ended.certain && { certain: ended.certain.map(replaceSpecNames) }),
+  ...(ended.problems && { problems: ended.problems.map(replaceSpecNames) }),
+});
+
 /** Anonymises the specs of one run: their definitions, requests and results, and their names wherever these appear. */
 function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlySet<string>, alias: Aliases): RunRecord {
   const { started, planned, observations, repeated, judged = [], ended } = run;
   const { specs } = started.cluster;
   if (specs === undefined) return run;
-  const names = new Set(specs.map(({ name }) => name));
-  const aliasIfSpecName = (id: string): string => (names.has(id) ? alias.spec(id) : id);
+  const specNames = new Set(specs.map(({ name }) => name));
+  const aliasIfSpecName = (id: string): string => (specNames.has(id) ? alias.spec(id) : id);
   const cluster = {
+    // `shortForms` only tells reports where to list the routes and consistency items among the specs.
     ...omit(started.cluster, ['shortForms']),
     specs: specs.map((spec) => anonymousSpec(spec, alias)),
+    // A waiver tolerates a finding for the components in `culprits`.
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,
-      // A waiver tolerates a finding for the listed `culprits`. It may name a spec that no longer exists, and that name is replaced too.
+      // Every culprit of `spec-fails` is a spec, so it gets an alias even if that spec no longer exists.
       culprits: waiver.culprits.map((culprit) =>
         waiver.finding === 'spec-fails' ? alias.spec(culprit.replace(/^spec:/, '')) : aliasIfSpecName(culprit),
       ),
     })),
   };
 
+  // A segment of a request's path may stay if the word filter leaves it unchanged.
   const filter = wordFilter(words, new Set(keptClusterValues(cluster).flatMap(namesIn)));
-  const isPublic = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
+  const isPublicSegment = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
   // Only the requests of specs have a `step`.
   const specRequests = observations.map(({ question }) => question).filter(({ step }) => step !== undefined);
-  const specKeys = new Set(specRequests.map(({ key }) => key));
-  const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);
+  const specRequestIds = new Set(specRequests.map(({ key }) => key));
+  const aliasIfSpecRequest = (requestId: string): string => (specRequestIds.has(requestId) ? alias.request(requestId) : requestId);
 
   // The `part` of a spec's test case is the name of the spec.
   const anonymousCase = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
+  // The results are computed now, while the specs are intact, and are stored as `judged` events.
   const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
-  const specIds = new Set(specCases.map(({ id }) => id));
-  const results = specCases.map(
-    ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(anonymousCase(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
+  const specCaseIds = new Set(specCases.map(({ id }) => id));
+  const specResults = specCases.map(
+    ({ cell, verdict }): Judged => ({
+      type: 'judged',
+      cell: caseId(anonymousCase(cell)),
+      verdict: anonymousResult(verdict, alias, aliasIfSpecRequest),
+    }),
   );
 
   // Longer names are replaced first, because one name may contain another.
-  const longestFirst = [...names].sort((a, b) => b.length - a.length);
-  const withoutNames = (text: string): string => longestFirst.reduce((replaced, name) => replaced.replaceAll(name, alias.spec(name)), text);
+  const longestFirst = [...specNames].sort((a, b) => b.length - a.length);
+  const replaceSpecNames = (text: string): string =>
+    longestFirst.reduce((replaced, name) => replaced.replaceAll(name, alias.spec(name)), text);
   const { selection } = started;
   return {
     ...run,
     started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(aliasIfSpecName)) }) },
     ...(planned && { planned: { ...planned, cells: planned.cells.map(anonymousCase) } }),
-    observations: observations.map((observation) =>
-      observation.question.step === undefined ? observation : anonymousObservation(observation, keyOf(observation.question.key), isPublic),
-    ),
-    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specIds.has(id)) })) }),
-    judged: [...judged.filter(({ cell }) => !specIds.has(cell)), ...results],
-    ...(ended && {
-      ended: {
-        ...ended,
-        ...(ended.certain && { certain: ended.certain.map(withoutNames) }),
-        ...(ended.problems && { problems: ended.problems.map(withoutNames) }),
-      },
+    observations: observations.map((observation) => {
+      const { question: request } = observation;
+      if (request.step === undefined) return observation;
+      return anonymousObservation(observation, aliasIfSpecRequest(request.key), isPublicSegment);
     }),
+    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specCaseIds.has(id)) })) }),
+    judged: [...judged.filter(({ cell }) => !specCaseIds.has(cell)), ...specResults],
+    ...(ended && { ended: anonymousEndEvent(ended, replaceSpecNames) }),
   };
 }
 
 /**
- * Removes from a record everything that the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations. The
- * word filter is not enough, because these are mostly ordinary words. The specs cannot be evaluated afterwards, so their results are stored.
+ * Removes from a record everything that the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations.
+ * An allowlist of words is not enough here, because specs consist mostly of ordinary words.
+ * The specs cannot be evaluated without their texts, so the returned record stores their results.
  *
  * @param words the allowlisted words, in lower case
  */
 export function withoutSpecTexts(record: RunRecord, checks: readonly Check[], words: ReadonlySet<string>): RunRecord {
   const aliases = newAliases();
   if (record.merged === undefined) return anonymousRun(record, checks, words, aliases);
-  return mergeRecords(record.merged.parts.map((part) => anonymousRun(part, checks, words, aliases)));
+  return mergeRecords(record.merged.parts.map((run) => anonymousRun(run, checks, words, aliases)));
 }

@@ -1,15 +1,20 @@
 import { isIP } from 'node:net';
 
-/**
- * Splits a text into tokens. The alternatives are, in order: the authority of a URL, a date with an optional time, a long number that may
- * be grouped, and a word that may contain `_@.+-`.
- */
-const TOKENS =
-  /(?<=:\/\/)[^/\s"'|<>?#]+|\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?|\d(?:[ -]?\d){6,}|[\p{L}\p{N}_](?:[\p{L}\p{N}_@.+-]*[\p{L}\p{N}_])?/gu;
+/** Matches the login, host and port of a URL. */
+const URL_AUTHORITY = /(?<=:\/\/)[^/\s"'|<>?#]+/u;
+/** Matches `2030-01-31` or `2030-01-31T12:00:00Z`. */
+const DATE_WITH_OPTIONAL_TIME = /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?/u;
+/** Matches 7 or more digits, which may be grouped by spaces or hyphens. */
+const LONG_NUMBER = /\d(?:[ -]?\d){6,}/u;
+/** Matches a word, which may contain `_@.+-`. */
+const WORD = /[\p{L}\p{N}_](?:[\p{L}\p{N}_@.+-]*[\p{L}\p{N}_])?/u;
+
+/** Matches the tokens of a text. The filter keeps or replaces each token as a whole. */
+const TOKENS = new RegExp([URL_AUTHORITY, DATE_WITH_OPTIONAL_TIME, LONG_NUMBER, WORD].map(({ source }) => source).join('|'), 'gu');
 
 const isDate = (token: string): boolean => /^\d{4}-\d\d-\d\d/.test(token);
 
-/** Returns true if the token at this offset is the authority (login, host and port) of a URL. */
+/** Returns true if the token at this offset is the authority of a URL. */
 const isAuthority = (text: string, offset: number): boolean => text.slice(0, offset).endsWith('://');
 
 /** Returns the tokens of a text, for the `names` allowlist of {@link wordFilter}. URL authorities and IP addresses are left out. */
@@ -44,7 +49,7 @@ export function wordFilter(words: ReadonlySet<string>, names: ReadonlySet<string
   };
   const isShortNumber = (part: string): boolean => /^\d{1,4}$/.test(part);
   const isAllowedPart = (part: string): boolean => part === '' || isShortNumber(part) || words.has(part.toLowerCase());
-  const isListed = (token: string): boolean => {
+  const isAllowedToken = (token: string): boolean => {
     if (names.has(token) || isDate(token)) return true;
     const isAddress = token.includes('@') || isIP(token) !== 0;
     return !isAddress && token.split(/[._+-]/).every(isAllowedPart);
@@ -53,7 +58,7 @@ export function wordFilter(words: ReadonlySet<string>, names: ReadonlySet<string
     text: (text) =>
       text.replace(TOKENS, (token, offset: number) => {
         if (isAuthority(text, offset)) return `${placeholderFor(token)}.invalid`;
-        return isListed(token) ? token : placeholderFor(token);
+        return isAllowedToken(token) ? token : placeholderFor(token);
       }),
     whole: placeholderFor,
     replaced: () => numbers.size,

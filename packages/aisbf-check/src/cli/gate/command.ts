@@ -5,7 +5,7 @@ import type { Io } from '../process/io.js';
 /** Defines `gate`, which makes the same run as `diagnose` and also writes the reports that a CI pipeline reads. */
 export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
-  // `--bail` is the name that `gate` uses for `--first`, which ends the run at the first finding that fails it.
+  // `--bail` is an alias of `--first`. Both stop the run as soon as a finding (a diagnosed problem) makes the run fail.
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))
     .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')

@@ -1,12 +1,12 @@
 import type { NodeAnswer } from './node-list.js';
 
-/** The values that `init` writes a cluster file from. It holds no secrets, only the names of their environment variables. */
+/** `init` writes a cluster file from these values. They include no secrets, only the names of environment variables that hold secrets. */
 export interface InitAnswers {
   readonly name: string;
   readonly nodes: readonly NodeAnswer[];
   /** The load balancer. `upstreamHeader` is its response header that names the node which served a request. */
   readonly entry?: { readonly url: string; readonly upstreamHeader?: string };
-  /** The variable with a global token, which is listed in the nodes' configuration. */
+  /** The variable with a global token. A global token belongs to no user, and is listed in the nodes' configuration. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
   /** The variable with the MySQL URL. */

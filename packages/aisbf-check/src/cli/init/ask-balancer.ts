@@ -8,7 +8,7 @@ import { headerProblem, urlProblem } from './validators.js';
 
 /** The result of the questions about the load balancer in the `init` dialog. */
 export interface BalancerPart {
-  /** The header that was chosen, with the node behind each of its values. */
+  /** The response header in which the balancer names the node. Its `nodeOf` maps each header value to the URL of a node. */
   readonly upstream?: UpstreamProposal;
 }
 
@@ -30,8 +30,8 @@ async function askForHeader({ dialog }: DialogContext, proposals: readonly Upstr
     ],
   });
   if (header === NONE_CHOICE) return undefined;
-  const known = proposals.find((proposal) => proposal.header === header);
-  if (known !== undefined) return known;
+  const discoveredHeader = proposals.find((proposal) => proposal.header === header);
+  if (discoveredHeader !== undefined) return discoveredHeader;
   const enteredHeader = await dialog.text({ message: 'Name of that header', example: 'x-upstream', check: headerProblem });
   return { header: enteredHeader.toLowerCase(), values: [], nodeOf: new Map() };
 }
@@ -66,14 +66,17 @@ function reportReachedNodes(
   responses: readonly BalancerResponse[],
 ): void {
   dialog.say(isFullyMatched(proposal) ? 'good' : 'info', upstreamLines(proposal));
-  const missing = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
-  if (isFullyMatched(proposal) && missing.length > 0)
-    dialog.say('bad', `None of ${countWithNoun(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
+  const unreachedNodes = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
+  if (isFullyMatched(proposal) && unreachedNodes.length > 0)
+    dialog.say(
+      'bad',
+      `None of ${countWithNoun(responses.length, 'response')} came from ${unreachedNodes.map(({ url }) => url).join(', ')}.`,
+    );
 }
 
 /**
  * Asks for the address of the load balancer, and for the response header in which it names the node.
- * @param save is called with each answer, so that it survives Ctrl-C
+ * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForBalancer(
   context: DialogContext,

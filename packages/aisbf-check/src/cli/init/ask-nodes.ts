@@ -16,7 +16,7 @@ const formatNodes = (nodes: readonly EnteredNode[]): string =>
 
 /**
  * Asks for the addresses of the nodes and probes them. If one does not respond, the user can keep it, remove it or correct it.
- * @param save is called with each answer, so that it survives Ctrl-C
+ * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForNodes(
   { dialog, discovery, earlier: earlierAnswers }: DialogContext,

@@ -9,19 +9,24 @@ type Redis = NonNullable<InitAnswers['redis']>;
 const OTHER_CHOICE = '?';
 
 /** Asks for a key prefix. If several prefixes were found in Redis, the user chooses among them. */
-async function askForPrefix({ dialog }: DialogContext, subject: string, found: readonly string[], defaultPrefix: string): Promise<string> {
-  const askForText = (initial: string) => dialog.text({ message: `Prefix of the ${subject}`, initial, check: prefixProblem });
-  if (found.length < 2) return askForText(found[0] ?? defaultPrefix);
+async function askForPrefix(
+  { dialog }: DialogContext,
+  purpose: string,
+  foundPrefixes: readonly string[],
+  defaultPrefix: string,
+): Promise<string> {
+  const askForText = (initial: string) => dialog.text({ message: `Prefix of the ${purpose}`, initial, check: prefixProblem });
+  if (foundPrefixes.length < 2) return askForText(foundPrefixes[0] ?? defaultPrefix);
   const chosen = await dialog.choose({
-    message: `Prefix of the ${subject}: this environment's own`,
-    options: [...found.map((prefix) => ({ value: prefix, label: prefix })), { value: OTHER_CHOICE, label: 'another one' }],
+    message: `Prefix of the ${purpose}: this environment's own`,
+    options: [...foundPrefixes.map((prefix) => ({ value: prefix, label: prefix })), { value: OTHER_CHOICE, label: 'another one' }],
   });
   return chosen === OTHER_CHOICE ? askForText(defaultPrefix) : chosen;
 }
 
 /**
  * Asks for the Redis URL and two key prefixes: one for the nodes' state, one for the response cache. It scans Redis to propose them.
- * @param save is called with each answer, so that it survives Ctrl-C
+ * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForRedis(context: DialogContext, save: (redis: Redis) => void): Promise<void> {
   const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
@@ -39,15 +44,15 @@ export async function askForRedis(context: DialogContext, save: (redis: Redis) =
   if (scan?.problem !== undefined) dialog.say('bad', `$${urlVariable}: ${scan.problem}`);
   else if (scan !== undefined)
     dialog.say('info', `${countWithNoun(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
-  const found = proposePrefixes(scan?.keys ?? []);
-  const cachePrefix = await askForPrefix(context, "nodes' cache keys", found.cache, earlierAnswers?.redis?.cachePrefix ?? 'aisbf:');
+  const foundPrefixes = proposePrefixes(scan?.keys ?? []);
+  const cachePrefix = await askForPrefix(context, "nodes' cache keys", foundPrefixes.cache, earlierAnswers?.redis?.cachePrefix ?? 'aisbf:');
   save({ url: urlVariable, cachePrefix });
   // If environments share Redis, the response prefix of each one usually starts with its cache prefix.
-  const matching = found.response.filter((prefix) => prefix.startsWith(cachePrefix));
+  const matching = foundPrefixes.response.filter((prefix) => prefix.startsWith(cachePrefix));
   const responsePrefix = await askForPrefix(
     context,
     'response cache',
-    matching.length > 0 ? matching : found.response,
+    matching.length > 0 ? matching : foundPrefixes.response,
     `${cachePrefix}response:`,
   );
   save({ url: urlVariable, cachePrefix, responsePrefix });

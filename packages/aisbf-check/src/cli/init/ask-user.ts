@@ -12,7 +12,7 @@ export interface UserPart {
   readonly listing?: UserListing;
 }
 
-/** Builds the question that asks for consent. After listing a user's routes, a node ignores changes to that user until it restarts. */
+/** Asks for consent to read a user's routes. The read has a side effect: the node then ignores changes to that user until it restarts. */
 export const consentQuestion = (username: string): string =>
   `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
@@ -22,7 +22,7 @@ async function mayReadRoutes({ dialog }: DialogContext, { username, dedicated }:
 
 /**
  * Asks for an AISBF user and its token, and tries the token. The user's routes are read only for a dedicated test user, or with consent.
- * @param save is called with each answer, so that it survives Ctrl-C
+ * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForUser(
   context: DialogContext,
@@ -52,13 +52,13 @@ export async function askForUser(
   if (!isSet(tokenVariable) || reachableNodes.length === 0) return { answer };
   const urls = reachableNodes.map(({ url }) => url);
   const tokenResults = await dialog.during('Trying the token on each node', () => discovery.userToken(answer, urls));
-  const accepting = tokenResults.find(({ accepted }) => accepted);
+  const firstAccepted = tokenResults.find(({ accepted }) => accepted);
   dialog.say(tokenResults.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${tokenVariable}`, tokenResults));
-  if (accepting === undefined || !(await mayReadRoutes(context, answer))) return { answer };
-  const userListing = await dialog.during(`Reading what ${username} has on ${accepting.url}`, () =>
-    discovery.listings(answer, accepting.url),
+  if (firstAccepted === undefined || !(await mayReadRoutes(context, answer))) return { answer };
+  const userListing = await dialog.during(`Reading what ${username} has on ${firstAccepted.url}`, () =>
+    discovery.listings(answer, firstAccepted.url),
   );
-  const acceptingNode = reachableNodes.find(({ url }) => url === accepting.url);
+  const acceptingNode = reachableNodes.find(({ url }) => url === firstAccepted.url);
   const role = proposeRole(userListing, acceptingNode);
   dialog.say(
     userListing.problem === undefined ? 'good' : 'bad',

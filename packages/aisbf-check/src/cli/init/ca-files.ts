@@ -18,8 +18,8 @@ async function assertCertificateFile(file: string, cwd: string): Promise<void> {
 }
 
 /**
- * Validates the certificate files of `init --ca`, and returns their paths as the cluster file will name them: absolute paths stay, and
- * other paths become relative to the cluster file's folder.
+ * Validates the certificate files of `init --ca`, and returns the paths to write into the cluster file.
+ * An absolute path is kept. Any other path is made relative to the cluster file's folder.
  * @throws {UsageError} if a file holds no certificate
  */
 export async function readCaFiles(files: readonly string[], clusterFile: string, cwd: string): Promise<readonly string[]> {
@@ -29,11 +29,12 @@ export async function readCaFiles(files: readonly string[], clusterFile: string,
 }
 
 /**
- * Assigns the single file of `--ca` to every https address. `--from-env` needs this, because it makes no TLS handshake to choose a file.
+ * Assigns the single file of `--ca` to every https address.
+ * This is for `init --from-env`, which does not contact the nodes and so cannot find out which file fits which node.
  * @throws {UsageError} if there are several files
  */
-export function withCaFile(answers: InitAnswers, [ca, ...more]: readonly string[]): InitAnswers {
-  if (more.length > 0)
+export function withCaFile(answers: InitAnswers, [ca, ...extraFiles]: readonly string[]): InitAnswers {
+  if (extraFiles.length > 0)
     throw new UsageError(
       'Failed to read --ca: --from-env sends nothing, so it cannot tell which file fits which node. Please give one file, or use --from.',
     );

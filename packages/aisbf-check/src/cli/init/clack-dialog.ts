@@ -6,7 +6,7 @@ import { Cancelled, type Choice, type Dialog } from './dialog.js';
 /** A long list shows this many items at a time. */
 const MAX_VISIBLE_ITEMS = 12;
 
-/** Returns the answer of a prompt. Clack returns a symbol after Ctrl-C, and then this throws `Cancelled`. */
+/** Returns the answer of a prompt, or throws `Cancelled` after Ctrl-C. The clack library reports Ctrl-C by returning a symbol. */
 function unlessCancelled<T>(answer: T | symbol): T {
   if (isCancel(answer) || typeof answer === 'symbol') throw new Cancelled('cancelled');
   return answer;

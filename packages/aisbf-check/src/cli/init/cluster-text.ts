@@ -4,9 +4,9 @@ import type { NodeAnswer } from './node-list.js';
 /** Every JSON string is also a valid YAML string with the same value. */
 const quoted = (text: string): string => JSON.stringify(text);
 /** Returns `"${VARIABLE}"`, which makes the cluster file read a value from the environment. */
-const reference = (variable: string): string => `"\${${variable}}"`;
+const envReference = (variable: string): string => `"\${${variable}}"`;
 
-/** Renders a commented section. If it has no lines, the example is written as a comment instead. */
+/** Renders a section of the file below its comment. If `lines` is empty, the section shows `example`, commented out. */
 function section(comment: string, lines: readonly string[], example: readonly string[]): string {
   const body = lines.length > 0 ? lines : example.map((line) => `# ${line}`);
   return [...comment.split('\n').map((line) => `# ${line}`), ...body].join('\n');
@@ -27,26 +27,26 @@ function userLine({ username, token, role, dedicated }: UserAnswer): string {
   const roleKey = role === undefined ? '' : `role: ${role}, `;
   // The cluster file marks a dedicated test user with `harness`.
   const harnessKey = dedicated ? 'harness: true, ' : '';
-  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${roleKey}${harnessKey}token: ${reference(token)} }`;
+  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${roleKey}${harnessKey}token: ${envReference(token)} }`;
 }
 
 /** Returns the id of the global token in the cluster file: `ops`, unless the user already has that name. */
-const globalId = ({ user }: InitAnswers): string => (user?.username === 'ops' ? 'global' : 'ops');
+const globalTokenId = ({ user }: InitAnswers): string => (user?.username === 'ops' ? 'global' : 'ops');
 
 function identityLines(answers: InitAnswers): readonly string[] {
   const { globalToken, user } = answers;
   const lines = [
-    ...(globalToken === undefined ? [] : [`  - { id: ${globalId(answers)}, kind: global, token: ${reference(globalToken)} }`]),
+    ...(globalToken === undefined ? [] : [`  - { id: ${globalTokenId(answers)}, kind: global, token: ${envReference(globalToken)} }`]),
     ...(user === undefined ? [] : [userLine(user)]),
   ];
   return lines.length === 0 ? [] : ['identities:', ...lines];
 }
 
-/** Returns the identity that calls a route: the user for the user's own models, otherwise the global token if there is one. */
+/** Returns the id of the identity that calls a model. The user calls `user-...` models, and all models if there is no global token. */
 export function callerOf(model: string, answers: InitAnswers): string | undefined {
   const { globalToken, user } = answers;
   const isUserRoute = model.startsWith('user-');
-  return isUserRoute || globalToken === undefined ? user?.username : globalId(answers);
+  return isUserRoute || globalToken === undefined ? user?.username : globalTokenId(answers);
 }
 
 function routeLines(answers: InitAnswers): readonly string[] {
@@ -62,7 +62,7 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
   const { cachePrefix, responsePrefix } = redis;
   return [
     'redis:',
-    `  url: ${reference(redis.url)}`,
+    `  url: ${envReference(redis.url)}`,
     ...(cachePrefix === undefined ? [] : [`  cachePrefix: ${quoted(cachePrefix)}`]),
     ...(responsePrefix === undefined ? [] : [`  responsePrefix: ${quoted(responsePrefix)}`]),
   ];
@@ -102,7 +102,7 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
     ),
     section(
       'The shared database, with an account that may only read (doctor checks that).\nwriteUrl: an account that may write token rows (INSERT, DELETE, UPDATE of is_active); with a dedicated test user and allow: [mutates] it proves which database each node uses.',
-      answers.mysql === undefined ? [] : ['mysql:', `  url: ${reference(answers.mysql)}`],
+      answers.mysql === undefined ? [] : ['mysql:', `  url: ${envReference(answers.mysql)}`],
       ['mysql:', `  url: "\${AISBF_CHECK_MYSQL_URL}"`],
     ),
     section(

@@ -3,7 +3,7 @@ import type { Dialog } from './dialog.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import { variableProblem } from './validators.js';
 
-/** The context that every question of the `init` dialog gets. */
+/** Every question of the `init` dialog receives this context. */
 export interface DialogContext {
   readonly dialog: Dialog;
   /** Sends the requests that explore the cluster. */

@@ -7,7 +7,7 @@ import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 
-/** A draft is only parsed and never opened in an editor, so it needs no path to the JSON schema. */
+/** A draft is the text of a cluster file that is not saved yet. No editor opens a draft, so it needs no path to the JSON schema. */
 const NO_SCHEMA_PATH = '';
 
 /** Returns the environment with placeholders for unset variables, so that the rest of a new cluster file can be validated. */
@@ -16,11 +16,11 @@ function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['en
   const urlPlaceholders = new Map<string, string>();
   if (mysql !== undefined) urlPlaceholders.set(mysql, 'mysql://reader:x@db.invalid/aisbf');
   if (redis !== undefined) urlPlaceholders.set(redis.url, 'redis://cache.invalid/0');
-  const lookUp = (real: Io['env'], name: string): string | undefined => {
+  const lookUp = (realEnv: Io['env'], name: string): string | undefined => {
     // HTTP_PROXY and the like get no placeholder, because an unset one means that there is no proxy.
-    if (PROXY_VARIABLES.includes(name)) return real[name];
+    if (PROXY_VARIABLES.includes(name)) return realEnv[name];
     const placeholder = urlPlaceholders.get(name) ?? 'stand-in';
-    return real[name] || placeholder;
+    return realEnv[name] || placeholder;
   };
   return new Proxy(env, { get: (real, name) => (typeof name === 'string' ? lookUp(real, name) : undefined) });
 }

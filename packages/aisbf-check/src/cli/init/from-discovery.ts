@@ -12,16 +12,19 @@ import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamPropo
 
 /** The validated options of `init --from`, which works without a dialog. */
 export interface DiscoveryInput {
+  /** The addresses of the nodes, each as `URL` or `NAME=URL`. */
   readonly from: readonly string[];
   readonly name?: string;
   /** The URL of the load balancer. */
   readonly entry?: string;
-  /** This field, `mysql` and `redis` hold the names of environment variables that are set. */
+  /** The name of the environment variable with a global token. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
-  /** True if the user's routes may be read even for a real user. The node then ignores changes to that user until it restarts. */
+  /** True with `--list-user-routes`. Listing a user's routes makes the node ignore changes to that user until it restarts. */
   readonly mayList: boolean;
+  /** The name of the environment variable with the MySQL URL. */
   readonly mysql?: string;
+  /** The name of the environment variable with the Redis URL. */
   readonly redis?: string;
   readonly cachePrefix?: string;
   readonly responsePrefix?: string;
@@ -33,13 +36,12 @@ export interface DiscoveryInput {
 export type ReportProgress = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
 
 interface Context {
-  /** The command line options. */
-  readonly given: DiscoveryInput;
+  readonly options: DiscoveryInput;
   readonly discovery: ClusterDiscovery;
-  readonly say: ReportProgress;
+  readonly report: ReportProgress;
   readonly nodes: readonly DiscoveredNode[];
   /** The URLs of the nodes that responded as AISBF nodes. */
-  readonly urls: readonly string[];
+  readonly reachableUrls: readonly string[];
 }
 
 interface DiscoveredUser {
@@ -49,35 +51,35 @@ interface DiscoveredUser {
 
 /** Probes the load balancer (`entry` in the cluster file), and looks for the response header in which it names the node (`upstream`). */
 async function discoverBalancer({
-  given,
+  options,
   discovery,
-  say,
+  report,
   nodes,
 }: Context): Promise<{ readonly entry?: InitAnswers['entry']; readonly upstream?: UpstreamProposal }> {
-  const { entry: url } = given;
+  const { entry: url } = options;
   if (url === undefined) {
-    say('left-out', 'entry: no balancer was named. Add --entry URL to have balancer and nodes compared.');
+    report('left-out', 'entry: no balancer was named. Add --entry URL to have balancer and nodes compared.');
     return {};
   }
   const nodeUrls = nodes.map((node) => node.url);
   const responses = await discovery.balancer(url, nodeUrls);
   const problem = balancerProblem(responses);
-  if (problem !== undefined) say('bad', `balancer ${url}: ${problem}`);
+  if (problem !== undefined) report('bad', `balancer ${url}: ${problem}`);
   if (responses.every((response) => response.problem !== undefined)) return { entry: { url } };
   const [best] = proposeUpstream(nodes, responses);
   if (best !== undefined && isFullyMatched(best)) {
-    say('good', `balancer ${url}: ${upstreamLine(best)}`);
+    report('good', `balancer ${url}: ${upstreamLine(best)}`);
     return { entry: { url, upstreamHeader: best.header }, upstream: best };
   }
   const why =
     best === undefined
       ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
       : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
-  say('left-out', `entry.upstreamHeader: ${why}.`);
+  report('left-out', `entry.upstreamHeader: ${why}.`);
   return { entry: { url } };
 }
 
-/** Gives each node an id, and the balancer's name for the node if the cluster file needs it. */
+/** Gives each node an id. A node also gets `upstream`, its name in the balancer's header, if that name differs from its id and address. */
 function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
   const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   return proposeIds(entered, balancerNames).map((id, index) => {
@@ -87,25 +89,25 @@ function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal 
   });
 }
 
-async function checkGlobalToken({ given, discovery, say, urls }: Context): Promise<readonly TokenResult[]> {
-  if (given.globalToken === undefined) {
-    say('left-out', 'global token: no variable was named. Add --token-env NAME.');
+async function checkGlobalToken({ options, discovery, report, reachableUrls }: Context): Promise<readonly TokenResult[]> {
+  if (options.globalToken === undefined) {
+    report('left-out', 'global token: no variable was named. Add --token-env NAME.');
     return [];
   }
-  if (urls.length === 0) {
-    say('left-out', `global token $${given.globalToken}: no node could be reached to try it.`);
+  if (reachableUrls.length === 0) {
+    report('left-out', `global token $${options.globalToken}: no node could be reached to try it.`);
     return [];
   }
-  const results = await discovery.globalToken(given.globalToken, urls);
-  say(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${given.globalToken}`, results));
+  const results = await discovery.globalToken(options.globalToken, reachableUrls);
+  report(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${options.globalToken}`, results));
   return results;
 }
 
 /** Reads a user's routes and role, if the options permit it. */
 async function readUserRoutes(context: Context, user: UserAnswer, url: string): Promise<UserListing | undefined> {
-  const { given, discovery, say, nodes } = context;
-  if (user.dedicated !== true && !given.mayList) {
-    say(
+  const { options, discovery, report, nodes } = context;
+  if (user.dedicated !== true && !options.mayList) {
+    report(
       'left-out',
       `routes and role of ${user.username}: reading them freezes ${user.username}'s configuration on a node until it restarts. Allow it with --list-user-routes, or with --dedicated-user if no app uses ${user.username}.`,
     );
@@ -114,87 +116,87 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   const listing = await discovery.listings(user, url);
   const node = nodes.find((candidate) => candidate.url === url);
   const role = proposeRole(listing, node);
-  if (listing.problem !== undefined) say('bad', `routes of ${user.username}: ${listing.problem}`);
-  else say('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${listing.routes.join(', ') || 'none'}`);
+  if (listing.problem !== undefined) report('bad', `routes of ${user.username}: ${listing.problem}`);
+  else report('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${listing.routes.join(', ') || 'none'}`);
   return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
 /** Tries the user's token on each node, and reads the user's routes from a node that accepts it. */
 async function discoverUser(context: Context): Promise<DiscoveredUser> {
-  const { given, discovery, say, urls } = context;
-  if (given.user === undefined) {
-    say(
+  const { options, discovery, report, reachableUrls } = context;
+  if (options.user === undefined) {
+    report(
       'left-out',
       'user: none was named. Only the token of a user shows which database a node uses: add --user NAME --user-token-env NAME.',
     );
     return {};
   }
-  if (urls.length === 0) {
-    say('left-out', `token of ${given.user.username} $${given.user.token}: no node could be reached to try it.`);
-    return { answer: given.user };
+  if (reachableUrls.length === 0) {
+    report('left-out', `token of ${options.user.username} $${options.user.token}: no node could be reached to try it.`);
+    return { answer: options.user };
   }
-  const results = await discovery.userToken(given.user, urls);
-  say(
+  const results = await discovery.userToken(options.user, reachableUrls);
+  report(
     results.every(({ accepted }) => accepted) ? 'good' : 'bad',
-    tokenLine(`token of ${given.user.username} $${given.user.token}`, results),
+    tokenLine(`token of ${options.user.username} $${options.user.token}`, results),
   );
   const accepting = results.find(({ accepted }) => accepted);
-  const userListing = accepting === undefined ? undefined : await readUserRoutes(context, given.user, accepting.url);
-  if (userListing === undefined) return { answer: given.user };
-  return { answer: { ...given.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
+  const userListing = accepting === undefined ? undefined : await readUserRoutes(context, options.user, accepting.url);
+  if (userListing === undefined) return { answer: options.user };
+  return { answer: { ...options.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
 }
 
 /** Infers the two key prefixes from the keys in Redis, unless options give them. Returns undefined if one stays unknown. */
-async function discoverRedis({ given, discovery, say }: Context): Promise<InitAnswers['redis']> {
-  if (given.redis === undefined) {
-    say('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
+async function discoverRedis({ options, discovery, report }: Context): Promise<InitAnswers['redis']> {
+  if (options.redis === undefined) {
+    report('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
     return undefined;
   }
-  const scan = await discovery.redisKeys(given.redis);
-  if (scan.problem !== undefined) say('bad', `redis $${given.redis}: ${scan.problem}`);
+  const scan = await discovery.redisKeys(options.redis);
+  if (scan.problem !== undefined) report('bad', `redis $${options.redis}: ${scan.problem}`);
   const found = proposePrefixes(scan.keys);
-  const cache = given.cachePrefix === undefined ? solePrefixOrHint('--cache-prefix', found.cache) : { prefix: given.cachePrefix };
+  const cache = options.cachePrefix === undefined ? solePrefixOrHint('--cache-prefix', found.cache) : { prefix: options.cachePrefix };
   const response =
-    given.responsePrefix === undefined ? solePrefixOrHint('--response-prefix', found.response) : { prefix: given.responsePrefix };
-  // A wrong prefix is worse than none, because every node would then be reported as using another one.
+    options.responsePrefix === undefined ? solePrefixOrHint('--response-prefix', found.response) : { prefix: options.responsePrefix };
+  // A wrong prefix is worse than none, because a diagnosis would then report that every node uses the wrong prefix.
   if (cache.prefix === undefined || response.prefix === undefined) {
     const reasons: string[] = [];
     if (cache.why !== undefined) reasons.push(`cachePrefix: ${cache.why}`);
     if (response.why !== undefined) reasons.push(`responsePrefix: ${response.why}`);
-    say('left-out', `redis: ${reasons.join('; ')}.`);
+    report('left-out', `redis: ${reasons.join('; ')}.`);
     return undefined;
   }
-  say('good', `redis: cachePrefix ${cache.prefix}, responsePrefix ${response.prefix}`);
-  return { url: given.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
+  report('good', `redis: cachePrefix ${cache.prefix}, responsePrefix ${response.prefix}`);
+  return { url: options.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
 }
 
 /** Returns the routes (models) for the cluster file: those of `--routes`, or a selection of those that the nodes list. */
 function chooseRoutes(
-  { given, say, nodes }: Context,
+  { options, report, nodes }: Context,
   globalTokenResults: readonly TokenResult[],
   globalToken: string | undefined,
   discoveredUser: DiscoveredUser,
 ): readonly string[] {
   const reachable = nodes.filter(({ problem }) => problem === undefined);
   const proposals = proposeRoutes(reachable, globalTokenResults, discoveredUser.listing);
-  const empty = proposals.filter(({ isEmpty }) => isEmpty).map(({ model }) => model);
-  if (given.routes !== undefined) {
-    for (const model of given.routes.filter((named) => empty.includes(named)))
-      say('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
-    return given.routes;
+  const emptyRoutes = proposals.filter(({ isEmpty }) => isEmpty).map(({ model }) => model);
+  if (options.routes !== undefined) {
+    for (const model of options.routes.filter((route) => emptyRoutes.includes(route)))
+      report('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
+    return options.routes;
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, globalToken, discoveredUser.answer));
   const chosen = routesToWrite(callable);
-  if (chosen.length > 0) say('good', `routes: ${chosen.join(', ')}`);
-  if (empty.length > 0) say('left-out', `routes without members: ${empty.join(', ')}.`);
+  if (chosen.length > 0) report('good', `routes: ${chosen.join(', ')}`);
+  if (emptyRoutes.length > 0) report('left-out', `routes without members: ${emptyRoutes.join(', ')}.`);
   const unchosen = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
   if (unchosen.length > 0)
-    say(
+    report(
       'left-out',
       `routes: ${countWithNoun(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
     );
   if (proposals.length > callable.length)
-    say(
+    report(
       'left-out',
       `routes: ${countWithNoun(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
     );
@@ -202,22 +204,26 @@ function chooseRoutes(
 }
 
 /** Probes the cluster for `init --from`, and returns the values for its cluster file. */
-export async function answersFromDiscovery(given: DiscoveryInput, discovery: ClusterDiscovery, say: ReportProgress): Promise<InitAnswers> {
-  const entered = parseNodeList(given.from.join(' '));
+export async function answersFromDiscovery(
+  options: DiscoveryInput,
+  discovery: ClusterDiscovery,
+  report: ReportProgress,
+): Promise<InitAnswers> {
+  const entered = parseNodeList(options.from.join(' '));
   const nodes = await discovery.nodes(entered.map(({ url }) => url));
-  for (const node of nodes) say(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
-  const urls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);
-  const context: Context = { given, discovery, say, nodes, urls };
+  for (const node of nodes) report(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
+  const reachableUrls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);
+  const context: Context = { options, discovery, report, nodes, reachableUrls };
   const { entry, upstream } = await discoverBalancer(context);
-  const tokens = await checkGlobalToken(context);
+  const globalTokenResults = await checkGlobalToken(context);
   const discoveredUser = await discoverUser(context);
-  if (given.mysql === undefined) say('left-out', 'mysql: no variable was named. Add --mysql-url-env NAME.');
-  const cache = await discoverRedis(context);
+  if (options.mysql === undefined) report('left-out', 'mysql: no variable was named. Add --mysql-url-env NAME.');
+  const redis = await discoverRedis(context);
   return {
-    name: given.name ?? 'aisbf',
+    name: options.name ?? 'aisbf',
     nodes: namedNodes(entered, upstream),
-    ...omitUndefined({ entry, globalToken: given.globalToken, user: discoveredUser.answer, mysql: given.mysql, redis: cache }),
+    ...omitUndefined({ entry, globalToken: options.globalToken, user: discoveredUser.answer, mysql: options.mysql, redis }),
     tls: discovery.tls,
-    routes: chooseRoutes(context, tokens, given.globalToken, discoveredUser),
+    routes: chooseRoutes(context, globalTokenResults, options.globalToken, discoveredUser),
   };
 }

@@ -31,13 +31,13 @@ function assertValid(option: string, problem: string | undefined): void {
  * Returns the name of the environment variable that an option selects. Without the option, it returns `defaultName` if that variable is set.
  * @throws {UsageError} if the option names a variable that is not set
  */
-function resolveVariable(option: string, named: string | undefined, defaultName: string, env: Io['env']): string | undefined {
+function resolveVariable(option: string, optionValue: string | undefined, defaultName: string, env: Io['env']): string | undefined {
   const isSet = (name: string): boolean => Boolean(env[name]);
-  if (named === undefined) return isSet(defaultName) ? defaultName : undefined;
-  assertValid(option, variableProblem(named));
-  if (!isSet(named))
-    throw new UsageError(`Failed to read ${option}: $${named} is not set. Please set it, as it is used to probe the cluster.`);
-  return named;
+  if (optionValue === undefined) return isSet(defaultName) ? defaultName : undefined;
+  assertValid(option, variableProblem(optionValue));
+  if (!isSet(optionValue))
+    throw new UsageError(`Failed to read ${option}: $${optionValue} is not set. Please set it, as it is used to probe the cluster.`);
+  return optionValue;
 }
 
 function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
@@ -59,21 +59,20 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
  * Rejects options that only apply with `--from`. The dialog asks for these values itself.
  * @throws {UsageError}
  */
-export function assertNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv, dedicatedUser, ...rest }: FromOptions): void {
-  const { listUserRoutes, mysqlUrlEnv, redisUrlEnv, cachePrefix, responsePrefix, routes } = rest;
+export function assertNoFromOptions(options: FromOptions): void {
   const fromOnlyValues = [
-    name,
-    entry,
-    tokenEnv,
-    user,
-    userTokenEnv,
-    dedicatedUser,
-    listUserRoutes,
-    mysqlUrlEnv,
-    redisUrlEnv,
-    cachePrefix,
-    responsePrefix,
-    routes,
+    options.name,
+    options.entry,
+    options.tokenEnv,
+    options.user,
+    options.userTokenEnv,
+    options.dedicatedUser,
+    options.listUserRoutes,
+    options.mysqlUrlEnv,
+    options.redisUrlEnv,
+    options.cachePrefix,
+    options.responsePrefix,
+    options.routes,
   ];
   if (fromOnlyValues.some((value) => value !== undefined))
     throw new UsageError(

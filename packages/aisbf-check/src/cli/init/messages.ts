@@ -25,7 +25,7 @@ export function balancerProblem(responses: readonly BalancerResponse[]): string 
   return `${failed.length} of ${countWithNoun(responses.length, 'request')} failed: ${failed[0]?.problem}`;
 }
 
-/** Says which node each value of a balancer header stands for. An `UpstreamProposal` is a response header that may name the node. */
+/** Returns lines such as `blue is http://10.0.0.1:8000`. Each line maps a value of the balancer's response header to a node. */
 const valueLines = ({ values, nodeOf }: UpstreamProposal): readonly string[] =>
   values.toSorted().map((value) => `${value} is ${nodeOf.get(value) ?? 'unknown'}`);
 

@@ -1,20 +1,24 @@
 import { isIP } from 'node:net';
 import type { EnteredNode } from './node-list.js';
 
+/** Returns the host of a URL, without the brackets around an IPv6 address. */
 const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
 const areValidUniqueIds = (names: readonly (string | undefined)[]): names is readonly string[] =>
   names.every((name) => name !== undefined && /^[\w.-]+$/.test(name)) && new Set(names).size === names.length;
 
-/** Returns the first label of the host name, or undefined for an IP address or `localhost`. */
-function labelOf(url: string): string | undefined {
+/** Returns `north` for `http://north.example.com`. Returns undefined for an IP address or `localhost`. */
+function firstHostLabel(url: string): string | undefined {
   const host = hostOf(url);
   return isIP(host) === 0 && host !== 'localhost' ? host.split('.')[0] : undefined;
 }
 
 /**
- * Proposes an id for each node of a new cluster file. An id that the user entered is kept. The other ids come from the first of these
- * sources that gives every node a valid, unique id: the balancer's names for the nodes, the first labels of the host names, `n1`, `n2`, ...
+ * Proposes an id for each node of a new cluster file. An id that the user entered is kept.
+ * The other ids come from the first source that gives every node a valid, unique id:
+ * 1. the names that the load balancer uses for the nodes
+ * 2. the first labels of the host names
+ * 3. `n1`, `n2`, ...
  */
 export function proposeIds(nodes: readonly EnteredNode[], balancerNameByUrl: ReadonlyMap<string, string>): readonly string[] {
   const balancerNames = nodes.map(({ url }) => {
@@ -22,7 +26,7 @@ export function proposeIds(nodes: readonly EnteredNode[], balancerNameByUrl: Rea
     // Only a plain word is usable. An address such as `10.0.0.1:17765` is not.
     return name !== undefined && /^[A-Za-z][\w-]*$/.test(name) ? name : undefined;
   });
-  const labels = nodes.map(({ url }) => labelOf(url));
+  const labels = nodes.map(({ url }) => firstHostLabel(url));
   const numberedIds = nodes.map((_, index) => `n${index + 1}`);
   const chosen = [balancerNames, labels].find(areValidUniqueIds) ?? numberedIds;
   const ids = nodes.map(({ id }, index) => id ?? chosen[index] ?? `n${index + 1}`);

@@ -5,7 +5,7 @@ export interface UpstreamProposal {
   readonly header: string;
   /** The distinct values of the header, in the order in which they were received. */
   readonly values: readonly string[];
-  /** Maps each value that could be matched to the URL of its node. */
+  /** Maps a header value to the URL of its node. A value is missing here if its node is unknown. */
   readonly nodeOf: ReadonlyMap<string, string>;
 }
 
@@ -95,7 +95,7 @@ function evaluateHeader(
   // A header that has two values for one node does not name nodes.
   if (new Set(nodeOf.values()).size < nodeOf.size) return undefined;
   if (nodeOf.size === 0) {
-    // A constant may be the balancer's name, a release or a region. Values that never repeat may be request ids.
+    // No value was matched to a node. A constant header may be the balancer's name or a region. Values that never repeat may be request ids.
     const isConstant = values.length < 2;
     const neverRepeats = values.length === responses.length;
     if (isConstant || neverRepeats) return undefined;
@@ -103,16 +103,16 @@ function evaluateHeader(
   return { header, values, nodeOf };
 }
 
-const SUGGESTIVE_NAME = /upstream|backend|served|server|node|host|pod/i;
+const LIKELY_HEADER_NAME = /upstream|backend|served|server|node|host|pod/i;
 
 /**
- * Finds the response headers in which the balancer may name the node, by comparing its responses with each other and with the nodes' own.
- * It needs no list of balancer products. Headers that identify more nodes come first, then those with a suggestive name.
+ * Finds the response headers in which the balancer may name the node. It compares responses, so it works with any balancer product.
+ * Headers that identify more nodes come first. On a tie, a name such as `x-upstream` or `x-backend` wins.
  */
 export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: readonly BalancerResponse[]): readonly UpstreamProposal[] {
   const successful = responses.filter(({ problem }) => problem === undefined);
   const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
-  const nameScore = ({ header }: UpstreamProposal): number => (SUGGESTIVE_NAME.test(header) ? 1 : 0);
+  const nameScore = ({ header }: UpstreamProposal): number => (LIKELY_HEADER_NAME.test(header) ? 1 : 0);
   return headers
     .map((header) => evaluateHeader(header, nodes, successful))
     .filter((proposal) => proposal !== undefined)
@@ -126,7 +126,10 @@ export const isFullyMatched = ({ values, nodeOf }: UpstreamProposal): boolean =>
 export const balancerNamesByUrl = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
   new Map([...nodeOf].map(([value, url]) => [url, value]));
 
-/** Returns the header value to write as a node's `upstream`, or undefined if the value is the node's id or host, which match by default. */
+/**
+ * Returns the header value to write as a node's `upstream` in the cluster file.
+ * Returns undefined if the value equals the node's id or host, because those are recognised without an `upstream`.
+ */
 export function upstreamValue(node: { readonly id: string; readonly url: string }, value: string | undefined): string | undefined {
   if (value === undefined || value === node.id) return undefined;
   const url = new URL(node.url);

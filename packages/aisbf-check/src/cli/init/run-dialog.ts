@@ -16,7 +16,7 @@ import { idsProblem, modelsProblem } from './validators.js';
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== '');
 
-/** Pairs the nodes with their ids. A node also gets the balancer's name for it, if that cannot be derived from its id or address. */
+/** Pairs the nodes with their ids. A node also gets `upstream`, its name in the balancer's header, if that differs from its id and address. */
 function nodesWithIds(
   ids: readonly string[],
   entered: readonly EnteredNode[],
@@ -68,9 +68,9 @@ async function askForGlobalToken(
     if (name === undefined) return { results: [] };
     if (!isSet(name) || reachableUrls.length === 0) return { name, results: [] };
     const results = await dialog.during('Trying the token on each node', () => discovery.globalToken(name, reachableUrls));
-    const accepted = results.filter((result) => result.accepted).length;
-    dialog.say(accepted === results.length ? 'good' : 'bad', tokenLine(`$${name}`, results));
-    if (accepted > 0 || (await dialog.confirm(`No node accepts $${name}. Keep it anyway?`, false))) return { name, results };
+    const acceptingNodeCount = results.filter((result) => result.accepted).length;
+    dialog.say(acceptingNodeCount === results.length ? 'good' : 'bad', tokenLine(`$${name}`, results));
+    if (acceptingNodeCount > 0 || (await dialog.confirm(`No node accepts $${name}. Keep it anyway?`, false))) return { name, results };
   }
 }
 
@@ -88,7 +88,7 @@ async function askForRoutes(
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
   const options = proposals.map(({ model, kind, nodes: listingNodeCount, isEmpty }) => {
-    // The user's own routes were read from one node only, so their count says nothing.
+    // The user's own routes (`own`) were read from only one node, so their node count is meaningless.
     const isMissingOnSomeNodes = kind !== 'own' && listingNodeCount !== nodeCount;
     const missingHint = isMissingOnSomeNodes ? `only on ${listingNodeCount} of ${countWithNoun(nodeCount, 'node')}` : undefined;
     const hint = isEmpty ? 'has no members' : missingHint;
@@ -98,7 +98,7 @@ async function askForRoutes(
 }
 
 /**
- * Runs the interactive dialog of `init`. It probes the cluster between the questions, and proposes what it found there.
+ * Runs the interactive dialog of `init`. It probes the cluster between the questions, and offers the results as default answers.
  * @param onAnswer is called after every answer, so that nothing is lost if the dialog is interrupted
  */
 export async function runInitDialog(context: DialogContext, onAnswer: (answers: InitAnswers) => void): Promise<InitAnswers> {
@@ -114,7 +114,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
     save({ nodes: nodesWithIds(proposeIds(entered, noBalancerNames), entered, noBalancerNames) });
   });
   const reachable: readonly DiscoveredNode[] = nodes.discovered.filter(({ problem }) => problem === undefined);
-  const urls = reachable.map(({ url }) => url);
+  const reachableUrls = reachable.map(({ url }) => url);
   const balancer = await askForBalancer(context, nodes.discovered, (entry) => save({ entry }));
   await askForIds(context, nodes.entered, balancer, (named) => save({ nodes: named }));
   save({
@@ -124,7 +124,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
       check: (text) => (text.trim() === '' ? 'enter a name.' : undefined),
     }),
   });
-  const token = await askForGlobalToken(context, urls);
+  const token = await askForGlobalToken(context, reachableUrls);
   if (token.name !== undefined) save({ globalToken: token.name });
   const user: UserPart = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(

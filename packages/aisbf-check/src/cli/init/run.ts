@@ -41,11 +41,14 @@ const isSetIn =
   (name: string): boolean =>
     (env[name] ?? '') !== '';
 
-/** Runs the dialog in a terminal. If it is cancelled or fails, the answers so far are saved. Returns undefined after Ctrl-C. */
+/**
+ * Runs the dialog in a terminal, and passes the answers to `writeFiles`. Returns undefined after Ctrl-C.
+ * If the dialog is cancelled or fails, the answers so far are saved.
+ */
 async function askInTerminal(
   { file: path, caFiles, ...proxySetting }: DiscoveryOptions,
   io: Io,
-  finish: (answers: InitAnswers) => Promise<void>,
+  writeFiles: (answers: InitAnswers) => Promise<void>,
 ): Promise<InitAnswers | undefined> {
   if (!process.stdin.isTTY || !process.stderr.isTTY) {
     throw new UsageError(
@@ -79,7 +82,7 @@ async function askInTerminal(
       answersSoFar = { ...current, ...proxySetting };
     });
     const answers = { ...entered, ...proxySetting };
-    await finish(answers);
+    await writeFiles(answers);
     if (earlier !== undefined) await removePartialAnswers(path);
     return answers;
   } catch (error) {
@@ -118,10 +121,11 @@ const nextCommand = (command: string, file: string): string =>
  * Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set.
  * @param path the absolute path of the file
  * @param file the same file as the command line named it
+ * @param nextStepIfReady the text to print if all variables are set
  */
-function announceFile(path: string, file: string, answers: InitAnswers, io: Io, next: string): boolean {
+function announceFile(path: string, file: string, answers: InitAnswers, io: Io, nextStepIfReady: string): boolean {
   const unset = variablesOf(answers).filter((name) => !isSetIn(io.env)(name));
-  const nextStep = unset.length === 0 ? next : `Set ${unset.join(', ')} first. Next: ${nextCommand('doctor', file)}`;
+  const nextStep = unset.length === 0 ? nextStepIfReady : `Set ${unset.join(', ')} first. Next: ${nextCommand('doctor', file)}`;
   io.stderr.write(`Wrote ${shortPath(path, io.cwd)}. ${nextStep}\n`);
   return unset.length === 0;
 }
@@ -134,16 +138,16 @@ async function announceAndRunDoctor(path: string, file: string, answers: InitAns
   io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
 }
 
-/** Returns the proxy for the probes and the file. It is validated here, so that a `ProxyOptionError` comes before the first question. */
+/** Returns the value of `--proxy` as a setting. It is validated here, so that an invalid value fails before the dialog starts. */
 function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
   if (proxy === undefined || proxy === NO_PROXY_AT_ALL) return {};
-  // This parses the option only to throw if it is invalid.
+  // `saidProxy` parses the option, and throws if it is invalid. The parsed value is not needed.
   saidProxy(proxy, io.env);
   return { proxy };
 }
 
 /** Collects the values without a dialog, for `--from-env` or `--from`. */
-async function answersFor(options: InitOptions, discoveryOptions: DiscoveryOptions, io: Io): Promise<InitAnswers> {
+async function answersWithoutDialog(options: InitOptions, discoveryOptions: DiscoveryOptions, io: Io): Promise<InitAnswers> {
   const { caFiles, proxy } = discoveryOptions;
   const answers = options.fromEnv
     ? withCaFile(answersFromEnv(io.env), caFiles)
@@ -161,17 +165,17 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   const discoveryOptions = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxySettingOf(options, io) };
   await assertCanCreate(path, force, io);
   if (options.suite) await assertCanCreate(suitePath(path, io.cwd), force, io);
-  const write = async (answers: InitAnswers): Promise<void> => {
+  const writeFiles = async (answers: InitAnswers): Promise<void> => {
     await writeClusterFile(path, answers, force, io);
     if (options.suite) await writeSuite(path, io);
   };
   if (!options.fromEnv && options.from === undefined) {
     assertNoFromOptions(options);
-    const answers = await askInTerminal(discoveryOptions, io, write);
+    const answers = await askInTerminal(discoveryOptions, io, writeFiles);
     return answers === undefined ? undefined : announceAndRunDoctor(path, file, answers, io);
   }
-  const answers = await answersFor(options, discoveryOptions, io);
-  await write(answers);
+  const answers = await answersWithoutDialog(options, discoveryOptions, io);
+  await writeFiles(answers);
   if (!options.fromEnv) return announceAndRunDoctor(path, file, answers, io);
   announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
   io.end(0);

@@ -4,11 +4,11 @@ import type { Certificate, TlsResponse } from '../../model/observation.js';
 import { TlsProbe } from '../../probe/transports/http/tls-probe.js';
 import type { TlsAnswer } from './answers.js';
 
-/** How `init` connects to one https address. */
+/** The result of checking the certificate of one https address during `init`. */
 export interface Trust {
   /** The TLS settings for the cluster file. Undefined if the address needs none, or if none would help. */
   readonly tls?: TlsAnswer;
-  /** Why its certificate is still not accepted, and what to do. */
+  /** Says why the certificate is not accepted, and what to do. Undefined if there is no problem. */
   readonly problem?: string;
 }
 
@@ -18,6 +18,7 @@ export type Handshake = (tls: TlsAnswer) => Promise<TlsResponse | undefined>;
 /** Makes a handshake with the only node of a cluster. Nothing is sent over the connection. */
 export async function handshakeWith(cluster: Cluster, signal: AbortSignal): Promise<TlsResponse | undefined> {
   const to = { kind: 'node', id: cluster.nodes[0]?.id ?? '' } as const;
+  // `key` is the id of this request. `factors` are labels that only a diagnosis needs.
   const outcome = await new TlsProbe(cluster).send({ kind: 'tls', key: 'certificate', effect: 'read', factors: {}, to }, signal);
   return outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer : undefined;
 }
@@ -32,7 +33,7 @@ function validName({ altNames, subject }: Certificate): string | undefined {
   return hostName ?? names[0] ?? commonName;
 }
 
-/** Returns the settings for a certificate whose chain is trusted, and handles a host name that does not match it. */
+/** Handles a trusted certificate that was issued for another host name: it adds `serverName` to the settings, or reports a problem. */
 function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsResponse): Trust {
   const [certificate] = chain;
   const settings = tls.ca === undefined ? {} : { tls };
@@ -40,8 +41,8 @@ function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsRes
   if (doesNameMatch || certificate === undefined) return settings;
   const name = validName(certificate);
   if (name === undefined) return settings;
-  // A trusted self-signed certificate belongs to one server, so its name can be adopted safely (a wildcard becomes `node`).
-  // An authority signs for many servers, so in that case the user must confirm the name.
+  // A trusted self-signed certificate belongs to one server, so its name is safe to use. `*.example.com` becomes `node.example.com`.
+  // A certificate authority signs for many servers, so the user must confirm the name in that case.
   if (chain.length === 1 && isSelfSigned(certificate)) return { tls: { ...tls, serverName: name.replace(/^\*/, 'node') } };
   const advice = `Please use that name in the address or, if this is the right server, add serverName: ${name} to its tls in the file.`;
   return { ...settings, problem: `its certificate is for ${name}, not for ${serverName}. ${advice}` };
@@ -57,7 +58,7 @@ function whyUntrusted({ chain: [certificate], untrusted }: TlsResponse, hasCaFil
   return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${rerunAdvice} --ca FILE.`;
 }
 
-/** Finds the TLS settings under which an address is trusted. It tries each file of `--ca`, then the authorities of this machine. */
+/** Finds TLS settings under which an address is trusted. It tries each file of `--ca`, then the system's certificate authorities. */
 export async function findTrust(handshake: Handshake, caFiles: readonly string[]): Promise<Trust> {
   let response: TlsResponse | undefined;
   const systemAuthorities: TlsAnswer = {};
@@ -67,6 +68,6 @@ export async function findTrust(handshake: Handshake, caFiles: readonly string[]
     if (response.untrusted === undefined) return withServerName(tls, response);
   }
   if (response !== undefined) return { problem: whyUntrusted(response, caFiles.length > 0) };
-  // A server that is down cannot show which file fits it, so a file is assumed only if there is exactly one.
+  // The server is down, so no file could be tested. If `--ca` names exactly one file, that file is assumed to fit.
   return caFiles.length === 1 && caFiles[0] !== undefined ? { tls: { ca: caFiles[0] } } : {};
 }

@@ -4,7 +4,7 @@ import { parseNodeList } from './node-list.js';
 /** Validates one answer of the `init` dialog. Returns an error message, or undefined if the answer is valid. */
 export type Validator = (text: string) => string | undefined;
 
-/** Accepts only `http(s)://HOST[:PORT][/PATH]`. The message about a login does not quote the input, which may hold a password. */
+/** Accepts only `http(s)://HOST[:PORT][/PATH]`. */
 export function urlProblem(text: string): string | undefined {
   const input = text.trim();
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(input)?.[1];
@@ -17,6 +17,7 @@ export function urlProblem(text: string): string | undefined {
   if (port !== undefined && Number(port) > 65_535) return `the port ${port} is above 65535.`;
   if (!URL.canParse(input)) return `${input} is not a valid URL. Write http://HOST:PORT.`;
   const url = new URL(input);
+  // This message does not quote the input, because the input may hold a password.
   if (url.username !== '' || url.password !== '') return 'remove the login: tokens are given by the name of a variable.';
   if (url.search !== '' || url.hash !== '') return 'remove the query or fragment: only scheme, host, port and path are used.';
   return undefined;

@@ -12,13 +12,13 @@ import type { InitAnswers } from './answers.js';
 import { callerOf } from './cluster-text.js';
 import { relativeSchemaPath } from './schema-path.js';
 
-/** The candidate folders for specs (user-written tests), in order. A project may already use `specs/`, such as for an OpenAPI document. */
-const FOLDERS = ['specs/', 'aisbf-specs/'];
+/** The folders that may hold the specs (user-written tests). The second is a fallback, because a project may use `specs/` for other files. */
+const SPEC_FOLDERS = ['specs/', 'aisbf-specs/'];
 
 /** Lists the files in a folder that a run would load as specs. */
 const specCandidatesIn = (folder: string): readonly string[] => filesOfEntry('.', folder);
 
-/** Returns true if the folder does not exist yet, or all its candidate files are specs. */
+/** Returns true if the folder does not exist yet, or if every file that a run would load from it is a spec. */
 async function holdsOnlySpecs(folder: string): Promise<boolean> {
   if (!existsSync(folder)) return true;
   if (!statSync(folder).isDirectory()) return false;
@@ -29,11 +29,11 @@ async function holdsOnlySpecs(folder: string): Promise<boolean> {
 /** Chooses the specs folder for a new cluster file. Returns undefined if no folder is free, or the file is a device such as /dev/stdout. */
 export async function specsFolderFor(clusterFile: string): Promise<string | undefined> {
   if (existsSync(clusterFile) && !statSync(clusterFile).isFile()) return undefined;
-  for (const folder of FOLDERS) if (await holdsOnlySpecs(join(dirname(clusterFile), folder))) return folder;
+  for (const folder of SPEC_FOLDERS) if (await holdsOnlySpecs(join(dirname(clusterFile), folder))) return folder;
   return undefined;
 }
 
-/** Renders the example spec file. Its only active spec reads without a token, so it passes on every healthy cluster. */
+/** Renders the example spec file. Only its first spec is active. That spec needs no token, so it passes on every healthy cluster. */
 function firstSpecText(answers: InitAnswers, schema: string): string {
   const [model = 'autoselect:chat-default'] = answers.routes;
   return `# yaml-language-server: $schema=${schema}

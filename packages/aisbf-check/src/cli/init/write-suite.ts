@@ -6,36 +6,37 @@ import { shortPath } from '../output/short-path.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 
-const CONFIG = 'vitest.config.ts';
+const VITEST_CONFIG_NAME = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
   ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
 );
 /** A configuration that begins with this line was written by `init`. */
-const FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
-const SPENDS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
+const GENERATED_CONFIG_FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
+const ENABLE_CHATS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
 
-/** Returns true if the project has a Vitest or Vite configuration that `init` did not write. `init` must not replace or shadow such a file. */
+/** Returns true if the project has its own Vitest or Vite configuration. `init` must not overwrite or override that configuration. */
 function hasOtherConfig(cwd: string): boolean {
-  const isWrittenByInit = (name: string): boolean => name === CONFIG && readFileSync(join(cwd, name), 'utf8').startsWith(FIRST_LINE);
+  const isWrittenByInit = (name: string): boolean =>
+    name === VITEST_CONFIG_NAME && readFileSync(join(cwd, name), 'utf8').startsWith(GENERATED_CONFIG_FIRST_LINE);
   const existingNames = CONFIG_NAMES.filter((name) => existsSync(join(cwd, name)));
   return !existingNames.every(isWrittenByInit);
 }
 
 /** Returns the file that makes Vitest run the specs: a configuration with the plugin, or a test file if a configuration already exists. */
 export const suitePath = (clusterFile: string, cwd: string): string =>
-  hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, CONFIG);
+  hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, VITEST_CONFIG_NAME);
 
-const configText = (clusterOption: string): string => `${FIRST_LINE}
+const configText = (clusterOption: string): string => `${GENERATED_CONFIG_FIRST_LINE}
 import { defineConfig } from 'vitest/config';
 
 // Each spec file is a test file. The built-in checks run beside the specs, so that a finding can name the cause of a failure.
-${SPENDS_HINT}
+${ENABLE_CHATS_HINT}
 export default defineConfig({ plugins: [aisbfCheck({ ${clusterOption}checks: 'all' })] });
 `;
 
 const testText = (clusterOption: string): string => `import { clusterTests } from 'aisbf-check/vitest';
 
-${SPENDS_HINT}
+${ENABLE_CHATS_HINT}
 await clusterTests({ ${clusterOption}names: 'sentence' });
 `;
 
@@ -45,10 +46,10 @@ await clusterTests({ ${clusterOption}names: 'sentence' });
  */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
-  // The default file is not named, so that a lab can substitute its own cluster file.
+  // The default cluster file needs no option. Leaving the option out lets a lab substitute its own cluster file.
   const clusterOption = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
   const path = suitePath(clusterFile, io.cwd);
-  const isConfig = path.endsWith(CONFIG);
+  const isConfig = path.endsWith(VITEST_CONFIG_NAME);
   const name = shortPath(path, io.cwd);
   try {
     await writeFile(path, isConfig ? configText(clusterOption) : testText(clusterOption));

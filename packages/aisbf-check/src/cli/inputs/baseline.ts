@@ -16,12 +16,12 @@ const LAST_GREEN = 'last-green';
 /** The search for the last green run evaluates at most this many records. */
 const MAX_SEARCHED_RUNS = 50;
 
-/** The current run, which will be compared with the baseline: an earlier run whose findings are already known. */
+/** Describes the current run. It will be compared with a baseline, which is an earlier run. */
 export interface BaselineSubject {
   readonly cluster: Cluster;
   /** The checks that evaluate both this run and the baseline. */
   readonly checks: readonly Check[];
-  /** All checks of the cluster, including those that this run skips. */
+  /** All checks that exist for the cluster, including those that this run skips. */
   readonly known: readonly Check[];
   /** The options that limit this run to a part of the cluster, such as `--node` or `--shard`. */
   readonly narrowedTo: Narrowed;
@@ -32,19 +32,20 @@ const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pic
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
 /** Finds the newest run that exited 0 and covered either the whole cluster or the same part as the current run. */
-async function findLastGreenRun({ cluster, checks, known, narrowedTo }: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
-  // A run with fewer `--allow` permissions tested less, so it is used only if there is no other.
-  const hadSamePermissions = ({ start }: { readonly start: RunStarted }): boolean =>
-    cluster.allow.every((effect) => start.cluster.allow.includes(effect));
+async function findLastGreenRun(currentRun: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
+  const { cluster, checks, known: allChecks, narrowedTo } = currentRun;
+  // A run with fewer `--allow` permissions tested less, so such runs are searched last.
+  const hadAllPermissions = ({ start }: { readonly start: RunStarted }): boolean =>
+    cluster.allow.every((permission) => start.cluster.allow.includes(permission));
   // A scope is a text that describes which part of the cluster a run covered.
-  const scope = scopeOf(narrowedTo, known);
+  const scope = scopeOf(narrowedTo, allChecks);
   const runs = (await runsIn(RECORDS_FOLDER, io.cwd)).filter((run) => isRunOf(cluster, run));
-  const [preferred, others] = partition(runs, hadSamePermissions);
-  for (const { path } of [...preferred, ...others].slice(0, MAX_SEARCHED_RUNS)) {
+  const [runsWithAllPermissions, runsWithFewerPermissions] = partition(runs, hadAllPermissions);
+  for (const { path } of [...runsWithAllPermissions, ...runsWithFewerPermissions].slice(0, MAX_SEARCHED_RUNS)) {
     const run = await assessRecord(path, checks, io).catch(() => undefined);
     if (run?.document.exitCode !== 0) continue;
     // An empty scope means that the run covered the whole cluster.
-    const runScope = scopeOf(run.view.record.started, known);
+    const runScope = scopeOf(run.view.record.started, allChecks);
     if (runScope === '' || runScope === scope) return { name: path, findings: run.document.findings };
   }
   const runKind = scope === '' ? 'whole run' : 'run';
@@ -54,16 +55,16 @@ async function findLastGreenRun({ cluster, checks, known, narrowedTo }: Baseline
 }
 
 /**
- * Reads the run that `--baseline` names. Its findings count as known, and do not fail the current run.
+ * Reads the run that `--baseline` names. A finding (a diagnosed problem) that the baseline already has does not fail the current run.
  * @throws {UsageError} if there is no such run
  */
 export async function readBaseline(
   option: string | undefined,
-  compared: BaselineSubject,
+  currentRun: BaselineSubject,
   io: Pick<Io, 'cwd'>,
 ): Promise<Baseline | undefined> {
   if (option === undefined) return undefined;
-  if (option === LAST_GREEN) return findLastGreenRun(compared, io);
-  const { document } = await assessRecord(option, compared.checks, io);
+  if (option === LAST_GREEN) return findLastGreenRun(currentRun, io);
+  const { document } = await assessRecord(option, currentRun.checks, io);
   return { name: option, findings: document.findings };
 }

@@ -10,15 +10,15 @@ import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Io } from '../process/io.js';
 
 /**
- * Reads only the name and addresses from the cluster file. Commands that work on past runs use it, because they need neither the tokens
- * nor a fully valid file.
+ * Reads only the name and addresses from the local cluster file.
+ * This is enough for commands that work on past runs, so those commands also work without tokens or with a partly invalid file.
  *
  * @returns undefined if there is no such file, or it declares no cluster
  */
 export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<ClusterPlaces | undefined> {
   try {
     const file = await findClusterFile({ option, env, cwd });
-    // An address may refer to environment variables. No file is read for it, so `readFile` is a stub.
+    // An address may refer to environment variables. Resolving an address needs no file, so `readFile` is a stub.
     const sources = { env, folder: dirname(file), readFile: () => '' };
     const url = z.string().transform((rawUrl) => {
       const resolved = resolveHttpUrl(rawUrl, sources);

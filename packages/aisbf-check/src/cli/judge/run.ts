@@ -15,7 +15,7 @@ export interface JudgeOptions extends ReportOptions {
   readonly cluster?: string;
 }
 
-/** Runs `judge`, which evaluates a stored run again with the current checks. Waivers (tolerated findings) must still be valid today. */
+/** Runs `judge`, which evaluates a stored run again with the current checks. A waiver (a tolerated finding) counts only if it is valid today. */
 export async function runJudge(path: string, options: JudgeOptions, io: Io): Promise<void> {
   await judgeAndReport(await readNamedRecord(path, io.cwd), path, options, io);
 }
@@ -37,11 +37,9 @@ export async function judgeAndReport(record: RunRecord, path: string | undefined
       `The run had checks that are not here, so they cannot be judged: ${missingIds}. Are they in checks/ beside another --cluster FILE?\n`,
     );
   }
-  const baseline = await readBaseline(
-    options.baseline,
-    { cluster: record.started.cluster, checks, known: checks, narrowedTo: record.started },
-    io,
-  );
+  // `known` lists all available checks. `narrowedTo` holds the options that limited the run, such as `--node`.
+  const currentRun = { cluster: record.started.cluster, checks, known: checks, narrowedTo: record.started };
+  const baseline = await readBaseline(options.baseline, currentRun, io);
   const run = assess(record, checks, { now: io.now(), recordPath: path, failOn: options.failOn, baseline });
   // `withChanges` adds to each finding what has changed since the last successful run.
   const assessment = run.document.findings.length === 0 ? run : await withChanges(run, checks, io);

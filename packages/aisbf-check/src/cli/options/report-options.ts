@@ -22,8 +22,9 @@ export interface ReportOptions {
   readonly report?: readonly ReportRequest[];
   readonly json?: true;
   readonly output?: 'short' | 'full';
-  /** The file for a Markdown report. */
+  /** The file for a JUnit report. */
   readonly junit?: string;
+  /** The file for a Markdown report. */
   readonly summary?: string;
   readonly allure?: string;
   readonly timing?: true;
@@ -35,13 +36,13 @@ export interface ReportOptions {
 
 /** Parses `FORMAT` or `FORMAT=TARGET`. */
 function parseReportRequest(word: string): ReportRequest {
-  const [name = '', ...rest] = word.split('=');
+  const [name = '', ...targetParts] = word.split('=');
   const format = outputFormats.find((known) => known === name);
   if (format === undefined)
     throw new InvalidArgumentError(
       `There is no format '${name}'${didYouMean(name, outputFormats)}; choose from ${outputFormats.join(', ')}.`,
     );
-  const target = rest.join('=');
+  const target = targetParts.join('=');
   if (target === '' && word.includes('=')) throw new InvalidArgumentError(`'${word}' names no file.`);
   if (isUrlDestination(target) && !URL.canParse(target)) throw new InvalidArgumentError(`'${target}' is not a valid address.`);
   if (isUrlDestination(target) && format === 'otlp')
@@ -51,8 +52,8 @@ function parseReportRequest(word: string): ReportRequest {
 }
 
 /** Parses a list such as `junit=out.xml,json=-` and appends it to the earlier values, so that the option can be repeated. */
-const parseReportList = (value: string, before: readonly ReportRequest[] = []): readonly ReportRequest[] => [
-  ...before,
+const parseReportList = (value: string, earlierRequests: readonly ReportRequest[] = []): readonly ReportRequest[] => [
+  ...earlierRequests,
   ...value
     .split(',')
     .filter((word) => word !== '')
@@ -61,18 +62,18 @@ const parseReportList = (value: string, before: readonly ReportRequest[] = []): 
 
 const STDOUT = '-';
 
-/** Returns the report that an option such as `--junit` requests, or none if the option is absent and so gives no target. */
-const shortForm = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
+/** Returns a list with one report request, or an empty list if `target` is undefined because the option was not given. */
+const requestIfGiven = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
   target === undefined ? [] : [{ format, target, option }];
 
-/** Returns all requested reports. Options such as `--json` and `--junit` are short forms of `--report`. */
+/** Returns all requested reports. Options such as `--json` and `--junit` are shortcuts for `--report`. */
 export function requestedReports({ report = [], json, output, junit, summary, allure, timing }: ReportOptions): readonly ReportRequest[] {
   return [
-    ...shortForm('json', json ? STDOUT : undefined, '--report json=FILE'),
-    ...shortForm(output === 'short' ? 'short' : 'text', output ? STDOUT : undefined, '--report text=FILE'),
-    ...shortForm('junit', junit, '--junit FILE'),
-    ...shortForm('markdown', summary, '--summary FILE'),
-    ...shortForm('allure', allure, '--allure DIR'),
+    ...requestIfGiven('json', json ? STDOUT : undefined, '--report json=FILE'),
+    ...requestIfGiven(output === 'short' ? 'short' : 'text', output ? STDOUT : undefined, '--report text=FILE'),
+    ...requestIfGiven('junit', junit, '--junit FILE'),
+    ...requestIfGiven('markdown', summary, '--summary FILE'),
+    ...requestIfGiven('allure', allure, '--allure DIR'),
     // The timing report goes to stderr, in addition to the main report.
     ...(timing === undefined ? [] : [{ format: 'timing', option: '--report timing=FILE' } as const]),
     ...report,

@@ -22,9 +22,9 @@ export interface ClusterDiscovery {
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
-  /** Reads a user's routes from one node. That node then ignores changes to the user, so this needs a dedicated test user or consent. */
+  /** Reads a user's routes from one node. As a side effect, the node ignores later changes to that user until it restarts. */
   listings(user: UserAnswer, url: string): Promise<UserListing>;
-  /** Lists the names of AISBF's keys in the Redis whose URL the variable holds. */
+  /** Lists the names of AISBF's keys in Redis. `variable` holds the Redis URL. */
   redisKeys(variable: string): Promise<RedisScan>;
 }
 
@@ -33,7 +33,8 @@ const withNumberedIds = (urls: readonly string[]) => urls.map((url, index) => ({
 /** Resolves the host of a URL, and returns each IP address with the port. */
 async function addressesOf(url: string): Promise<readonly string[]> {
   const { hostname, port, protocol } = new URL(url);
-  const { addresses } = await resolveName(hostname.replace(/^\[(.*)\]$/, '$1'));
+  const hostWithoutIpv6Brackets = hostname.replace(/^\[(.*)\]$/, '$1');
+  const { addresses } = await resolveName(hostWithoutIpv6Brackets);
   const defaultPort = protocol === 'https:' ? '443' : '80';
   const effectivePort = port || defaultPort;
   return addresses.map((address) => (address.includes(':') ? `[${address}]:${effectivePort}` : `${address}:${effectivePort}`));
@@ -48,8 +49,8 @@ export interface DiscoveryOptions {
   readonly caFiles: readonly string[];
 }
 
-/** The values known so far. Requests need a cluster object, so a temporary one is built from these values. */
-type Draft = Parameters<typeof draftCluster>[0];
+/** The answers known so far. Sending a request needs a cluster object, so `draftCluster` builds a temporary cluster from these answers. */
+type PartialAnswers = Parameters<typeof draftCluster>[0];
 
 /** A cluster must have a node, even if only Redis is contacted. */
 const UNUSED_NODE_URL = 'http://node.invalid';
@@ -57,11 +58,12 @@ const UNUSED_NODE_URL = 'http://node.invalid';
 /** Creates the discovery for a real cluster. Tokens and URLs are read from `env`. */
 export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: DiscoveryOptions): ClusterDiscovery {
   const tls: Record<string, TlsAnswer> = {};
-  const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
+  const temporaryCluster = (answers: PartialAnswers) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
   /** Finds and stores the TLS settings for an address. Returns an error message if its certificate is not accepted. */
   const establishTrust = async (url: string): Promise<string | undefined> => {
     if (!isHttps(url)) return undefined;
-    const handshake: Handshake = (settings) => handshakeWith(draft({ nodes: withNumberedIds([url]), tls: { [url]: settings } }), signal);
+    const handshake: Handshake = (settings) =>
+      handshakeWith(temporaryCluster({ nodes: withNumberedIds([url]), tls: { [url]: settings } }), signal);
     const trust = await findTrust(handshake, caFiles);
     if (trust.tls !== undefined) tls[url] = trust.tls;
     return trust.problem;
@@ -69,12 +71,12 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
   /** Calls `probeNode` for all nodes in parallel. `extraAnswers` adds the token that the requests need. */
   const onEachNode = async <T>(
     urls: readonly string[],
-    extraAnswers: Omit<Draft, 'nodes'>,
+    extraAnswers: Omit<PartialAnswers, 'nodes'>,
     probeNode: (get: HttpGet, id: string, url: string) => Promise<T>,
   ): Promise<readonly T[]> => {
     if (urls.length === 0) return [];
     const nodes = withNumberedIds(urls);
-    return withHttpGet(draft({ nodes, ...extraAnswers }), signal, (get) =>
+    return withHttpGet(temporaryCluster({ nodes, ...extraAnswers }), signal, (get) =>
       Promise.all(nodes.map(({ id, url }) => probeNode(get, id, url))),
     );
   };
@@ -88,7 +90,10 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
-      return withHttpGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => sampleBalancer(get, nodes.length));
+      // The cluster file calls the load balancer `entry`.
+      return withHttpGet(temporaryCluster({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) =>
+        sampleBalancer(get, nodes.length),
+      );
     },
     globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),
     userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => tryUserToken(get, id, url, user)),

@@ -37,7 +37,7 @@ function tryParseJson(text: string): unknown {
   }
 }
 
-/** Calls `use` with a GET function for the cluster, and closes its connections afterwards. As in a run, time limits apply and redirects are not followed. */
+/** Calls `use` with a GET function for the cluster, and closes the connections afterwards. Requests have time limits and follow no redirects. */
 export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: HttpGet) => Promise<T>): Promise<T> {
   // With a derived signal, the listeners do not pile up on the caller's signal.
   const derivedSignal = AbortSignal.any([signal]);
@@ -45,8 +45,17 @@ export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use:
   const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, derivedSignal);
   const trace = new Trace();
   const get: HttpGet = async (to, path, bearer = { kind: 'none' }) => {
-    // `key` identifies the request, `factors` (labels for the diagnosis) are not needed here, and `fresh` forces a new connection.
-    const request: HttpRequest = { kind: 'http', key: path, effect: 'read', factors: {}, to, bearer, method: 'GET', path, fresh: true };
+    const request: HttpRequest = {
+      kind: 'http',
+      key: path, // The id of the request.
+      effect: 'read',
+      factors: {}, // Only a diagnosis needs these labels.
+      to,
+      bearer,
+      method: 'GET',
+      path,
+      fresh: true, // Opens a new connection.
+    };
     const { outcome } = await probe.send(request, trace.next());
     if (outcome.kind === 'unanswered') return { ok: false, why: ERROR_MESSAGES[outcome.class] ?? redactor.text(outcome.message) };
     const wasNotSent = outcome.kind === 'withheld';

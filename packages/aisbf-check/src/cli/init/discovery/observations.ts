@@ -3,11 +3,11 @@ export interface DiscoveredNode {
   readonly url: string;
   /** The reason why the address is not a working AISBF node. Undefined if it is one. */
   readonly problem?: string;
-  /** The response headers of its public page. */
+  /** The response headers of the node's public page (`GET /`). */
   readonly headers: Readonly<Record<string, string>>;
   /** The `host:port` that the node uses for itself in the redirect to its login page. */
   readonly ownAddress?: string;
-  /** Addresses that its host name resolves to, with the port. */
+  /** The IP addresses of the node's host name, each with the port. */
   readonly addresses: readonly string[];
   /** The ids that the public page lists. Rotations and autoselects are AISBF's two kinds of model groups. */
   readonly providers: readonly string[];
@@ -41,7 +41,7 @@ export interface UserListing {
   /** The reason why the routes could not be read. */
   readonly problem?: string;
   readonly routes: readonly string[];
-  /** The model groups without members that the user can see, whether own or global, such as `user-rotation:ID`. */
+  /** The model groups that have no members, such as `user-rotation:ID`. Global groups are included if the user can see them. */
   readonly emptyRoutes?: readonly string[];
   readonly role?: 'user' | 'admin';
 }

@@ -37,8 +37,9 @@ function toBalancerResponse(result: GetResult): BalancerResponse {
   return { headers: result.headers, ...ownAddress(result), ...(status >= 500 ? { problem: `HTTP ${status}` } : {}) };
 }
 
-/** Requests to the balancer are sent in batches, and no batch starts after the time limit, because a node behind it may hang. */
+/** This many requests are sent to the balancer at once. */
 const BATCH_SIZE = 5;
+/** No new batch starts after this time. The limit is needed because a node behind the balancer may hang. */
 const TIME_LIMIT_MS = 15_000;
 
 const isRedirect = (result: GetResult): boolean => result.ok && result.answer.status >= 300 && result.answer.status < 400;

@@ -8,8 +8,8 @@ import type { GetResult, HttpGet } from './http-get.js';
 import type { TokenResult, UserListing } from './observations.js';
 import { readEmptyRoutes } from './routes.js';
 
-// `init` tries the tokens on the nodes with these functions. Once a node has read a user's configuration, it "freezes" it: the node
-// ignores later changes until it restarts. Only `readUserListing` has that side effect.
+// `init` uses these functions to try the tokens on the nodes.
+// Only `readUserListing` has a side effect: the node loads the user's configuration, and ignores later changes to it until a restart.
 
 const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
   'unknown-token': 'the token is unknown',
@@ -28,28 +28,28 @@ function failureReason(result: GetResult): string {
 }
 
 /** Tries a global token on a node, and reads the models that the node lists. */
-export async function tryGlobalToken(get: HttpGet, id: string, url: string): Promise<TokenResult> {
+export async function tryGlobalToken(get: HttpGet, nodeId: string, url: string): Promise<TokenResult> {
   // `ops` is the id of the global token in the temporary cluster that `init` builds.
   const bearer = { kind: 'identity', id: 'ops' } as const;
-  const listed = await get({ kind: 'node', id }, '/v1/models', bearer);
-  if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: failureReason(listed), models: [] };
+  const modelsResult = await get({ kind: 'node', id: nodeId }, '/v1/models', bearer);
+  if (!modelsResult.ok || modelsResult.answer.status !== 200) return { url, accepted: false, why: failureReason(modelsResult), models: [] };
   const emptyRoutes = await readEmptyRoutes(async (path) => {
-    const result = await get({ kind: 'node', id }, path, bearer);
+    const result = await get({ kind: 'node', id: nodeId }, path, bearer);
     return result.ok ? result.answer.json : undefined;
   });
-  return { url, accepted: true, models: modelIdsOf(listed.answer.json), emptyRoutes };
+  return { url, accepted: true, models: modelIdsOf(modelsResult.answer.json), emptyRoutes };
 }
 
 /** Tries a user's token on a node, with a request that does not read the user's configuration. */
-export async function tryUserToken(get: HttpGet, id: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
+export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
   const { path, accepted: acceptedStatus } = userAccessProbe(username);
-  const result = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
+  const result = await get({ kind: 'node', id: nodeId }, path, { kind: 'identity', id: username });
   const isAccepted = result.ok && result.answer.status === acceptedStatus && refusalOf(result.answer) === undefined;
   return isAccepted ? { url, accepted: true, models: [] } : { url, accepted: false, why: failureReason(result), models: [] };
 }
 
 const membersSchema = z.array(z.unknown()).optional().catch(undefined);
-/** A listing maps route ids to their details. A rotation's members are in `providers`, and an autoselect's in `available_models`. */
+/** A listing maps route ids to details. A rotation (a group of models) lists its members in `providers`, an autoselect in `available_models`. */
 const entriesSchema = z.record(
   z.string(),
   z.looseObject({ source: z.string().optional().catch(undefined), providers: membersSchema, available_models: membersSchema }),
@@ -60,16 +60,16 @@ const LISTINGS = [
   { listing: 'autoselects', kind: 'autoselect' },
 ] as const;
 
-/** A user's listings share their path prefix with the user's chat endpoint. */
+/** Builds the path of a listing. For example, `.../chat/completions` of the user becomes `.../rotations`. */
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
 /** Reads a user's routes from one node, and infers the role: only admins see global routes (measured in docs/internals/aisbf 1.4). */
-export async function readUserListing(get: HttpGet, id: string, { username }: UserAnswer): Promise<UserListing> {
+export async function readUserListing(get: HttpGet, nodeId: string, { username }: UserAnswer): Promise<UserListing> {
   const routes: string[] = [];
   const emptyRoutes: string[] = [];
-  let seesGlobal = false;
+  let seesGlobalRoutes = false;
   for (const { listing, kind } of LISTINGS) {
-    const result = await get({ kind: 'node', id }, listingPath(username, listing), { kind: 'identity', id: username });
+    const result = await get({ kind: 'node', id: nodeId }, listingPath(username, listing), { kind: 'identity', id: username });
     const bodySchema = z.looseObject({ [listing]: entriesSchema });
     const listed = result.ok ? bodySchema.safeParse(result.answer.json).data?.[listing] : undefined;
     const parsed = entriesSchema.safeParse(listed);
@@ -77,11 +77,11 @@ export async function readUserListing(get: HttpGet, id: string, { username }: Us
     for (const [name, entry] of Object.entries(parsed.data)) {
       const isGlobal = entry.source === 'global';
       const model = isGlobal ? `${kind}:${name}` : `user-${kind}:${name}`;
-      if (isGlobal) seesGlobal = true;
+      if (isGlobal) seesGlobalRoutes = true;
       else routes.push(model);
       const members = entry.providers ?? entry.available_models;
       if (members?.length === 0) emptyRoutes.push(model);
     }
   }
-  return { routes, emptyRoutes, role: seesGlobal ? 'admin' : 'user' };
+  return { routes, emptyRoutes, role: seesGlobalRoutes ? 'admin' : 'user' };
 }
