@@ -4,15 +4,15 @@ import type { Factors, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
-// The types of the legacy form of a check. A probe is a request that a check sends, and `judge` evaluates one test case.
-// In the current form, `judge` is a generator (`*judge`) that yields its probes.
+// The types for checks in the legacy ("earlier") form. A check sends probes (requests) and evaluates each test case in `judge`.
+// A legacy check lists its probes in `asks`. A current check yields its probes from the generator `*judge`.
 
 /**
  * The responses received so far, by the key of their probe.
  * @deprecated Yield each probe in `*judge` to get its response: `const { http } = yield* answered(probe)`.
  */
 export interface Seen extends Pick<Responses, 'get' | 'all'> {
-  /** If true, this object is a snapshot: no response is added while a check reads it. */
+  /** If true, this object is a frozen snapshot: no response is added while a check reads it. */
   readonly still?: true;
 }
 

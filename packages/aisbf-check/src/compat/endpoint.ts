@@ -7,24 +7,23 @@ import type { Bearer, ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
 
-// Offers two helpers for custom checks, `readerOf` and `nodeEndpoint`, in both the current and the legacy form.
-// - A current check evaluates a test case in the generator `*judge`. Its helpers are generators too (`Judging`), which yield probes (requests).
-// - A legacy check passes the responses received so far (`seen`), and gets a `State` back.
-// A `Reading` is a value with its evidence, the keys of the probes that it came from. A `Bearer` says which token to send.
+// Custom checks import the helpers `readerOf` and `nodeEndpoint` from here. Each helper has two overloads:
+// - The current overload is a generator (`Judging`). It yields probes, which are the requests to send.
+// - The legacy overload takes the responses received so far (`seen`), and returns a `State`.
 
-/**
- * The state of a read in a legacy check. `known` has the value, and `pending` has the probes that must still be sent. `lost` means that the read
- * failed, and has the result that the test case should return.
- */
+/** The progress of a legacy check in reading a value from a node. */
 export type State<T> =
+  /* The value has arrived. `evidence` lists the keys of the probes that supplied the value. */
   | { readonly kind: 'known'; readonly value: T; readonly evidence: readonly string[] }
+  /* The probes in `ask` must still be sent. */
   | { readonly kind: 'pending'; readonly ask: readonly ProbeRequest[] }
+  /* The value could not be read. The test case should return the result in `verdict`. */
   | { readonly kind: 'lost'; readonly verdict: TestResult };
 
 /** Runs a generator as far as the responses in `seen` allow, and returns the state that it reached. */
-function stateOf<T>(work: Judging<Reading<T>>, seen: Seen): State<T> {
-  // `attempt` makes the generator return a result of the kind `ended` where it would end the test case early.
-  const generator = attempt(work);
+function stateOf<T>(helperCall: Judging<Reading<T>>, seen: Seen): State<T> {
+  // A helper may end its test case early. `attempt` catches that, and returns the test result instead of a value.
+  const generator = attempt(helperCall);
   let step = generator.next();
   while (step.done !== true) {
     const awaitedProbes = step.value;
@@ -35,7 +34,7 @@ function stateOf<T>(work: Judging<Reading<T>>, seen: Seen): State<T> {
   return outcome.kind === 'value' ? { kind: 'known', ...outcome.value } : { kind: 'lost', verdict: outcome.verdict };
 }
 
-/** Wraps the result of `readerOf` in a `Reading`, which is what `stateOf` takes. */
+/** Calls `readerOf`, and wraps the credentials (`Bearer`) in the `{ value, evidence }` object that `stateOf` needs. */
 function* readerAsReading(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<Bearer>> {
   const bearer = yield* current.readerOf(ctx, node, endpoint);
   return { value: bearer, evidence: [] };
@@ -46,12 +45,12 @@ type LegacyArguments = readonly [seen: Seen, node: string, endpoint: EndpointId]
 
 /** @deprecated Use `yield* readerOf(ctx, node, endpoint)` in `*judge`. */
 export function readerOf(ctx: CheckContext, seen: Seen, node: string, endpoint: EndpointId): State<Bearer>;
-/** Returns the credentials with which to read an endpoint of a node: none if it is public, and otherwise the first global identity that the node accepts. */
+/** Returns the credentials for reading an endpoint of a node. A public endpoint needs none. Any other gets the first global token that the node accepts. */
 export function readerOf(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Bearer>;
 export function readerOf(ctx: CheckContext, ...args: CurrentArguments | LegacyArguments): Judging<Bearer> | State<Bearer> {
   if (args.length === 2) return current.readerOf(ctx, ...args);
   const [seen, node, endpoint] = args;
-  // Test cases with the same context object share cached work. This generator may be abandoned halfway, so it gets a copy.
+  // Results are cached for each context object. `stateOf` may abandon the generator halfway, so the generator gets a copy of the context.
   return stateOf(readerAsReading({ ...ctx }, node, endpoint), seen);
 }
 

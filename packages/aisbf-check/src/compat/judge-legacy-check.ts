@@ -9,19 +9,25 @@ import type { EarlierCheck, Seen } from './earlier-check.js';
 // Runs a legacy check in the current runner. A legacy check lists its probes (requests) in `asks`, and evaluates the responses (`seen`)
 // in `judge`. The runner expects a generator (`Judging`) instead, which yields probes and is resumed with the responses.
 
+// `still: true` marks the responses as a snapshot, which does not change while the check reads it.
 const NO_RESPONSES: Seen = { get: () => undefined, all: () => [], still: true };
 
-/** Adapts the responses for a legacy check. When a stored run is evaluated, a probe that its record `lacks` gets undefined, not a placeholder. */
+/** The runner can also replay a stored run. Only then do the responses have the method `lacks`. */
+const isReplay = (responses: Responses): boolean => responses.lacks !== undefined;
+
+/** Whether a replayed run has no stored response for this probe. */
+const isMissingFromReplay = (responses: Responses, key: string): boolean => responses.lacks?.(key) === true;
+
+/** Adapts the responses for a legacy check, which expects undefined for a missing response. The runner would return a placeholder. */
 const toLegacyResponses = (responses: Responses): Seen => ({
-  get: (key) => (responses.lacks?.(key) === true ? undefined : responses.get(key)),
+  get: (key) => (isMissingFromReplay(responses, key) ? undefined : responses.get(key)),
   all: () => responses.all(),
   still: true,
 });
 
 /**
- * Sends one round of probes, and waits for all their responses, because a legacy check expects complete rounds. The runner sends probes
- * in numbered phases, and a round holds only those of the earliest phase. Without probes, it waits until all other test cases have
- * finished sending.
+ * Sends one round of probes and waits for all their responses. Each probe belongs to a numbered phase of the run, and only the probes
+ * of the earliest phase are sent. An empty round waits until all other test cases have finished sending.
  */
 function* sendRound(probes: readonly ProbeRequest[]): Judging<Responses> {
   if (probes.length === 0) return yield* afterAll();
@@ -36,8 +42,8 @@ function* sendRound(probes: readonly ProbeRequest[]): Judging<Responses> {
 }
 
 /**
- * Whether a probe is a chat that does not say which providers it may reach. The runner refuses to send such a chat, and that refusal would
- * also hit every other check that needs the same chat. So the probe waits until the other checks are done: one of them may know the providers.
+ * Whether a probe is a chat that does not list the providers that it may reach. The runner would refuse to send this chat, even for other
+ * checks that need it too. So the chat is deferred: another check may request the same chat and list the providers.
  */
 const mustBeDeferred = ({ chat }: { readonly chat?: ChatHarm }): boolean => chat !== undefined && chat.providers === undefined;
 
@@ -68,19 +74,18 @@ function resultOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, se
 }
 
 /**
- * Runs a legacy check, which lists its probes in `asks`, as a generator check. It sends those probes round by round, until the check requests nothing
- * new and all other test cases have finished sending. Then it calls the check's `judge`.
+ * Runs a legacy check as a generator. It sends the check's probes round by round. When the check requests nothing new and all other
+ * test cases have finished sending, it calls the check's `judge`.
  */
 export function* judgeLegacyCheck(check: EarlierCheck, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
   let seen = NO_RESPONSES;
-  // This is set only right after a round that waited for all other test cases.
+  // Holds the responses if the last round was empty, and so waited for all other test cases. Otherwise it is undefined.
   let finalResponses: Responses | undefined;
   for (;;) {
     const { probes, failure } = pendingProbesOf(check, testCase, ctx, seen);
     if (probes.length === 0 && finalResponses !== undefined) {
-      // A live run throws, so that the faulty check is reported. A stored run is still evaluated from what was sent.
-      const isLiveRun = finalResponses.lacks === undefined;
-      if (failure !== undefined && isLiveRun) throw failure.error;
+      // A live run throws, so that the faulty check is reported. A replay still evaluates the stored responses.
+      if (failure !== undefined && !isReplay(finalResponses)) throw failure.error;
       return resultOf(check, testCase, ctx, seen);
     }
     const immediate = probes.filter((probe) => probe.kind !== 'http' || !mustBeDeferred(probe));
@@ -88,8 +93,7 @@ export function* judgeLegacyCheck(check: EarlierCheck, testCase: TestCase, ctx: 
     const round = isTimeForDeferred ? probes : immediate;
     const responses = yield* sendRound(round);
     seen = toLegacyResponses(responses);
-    const isMissingFromRecord = round.some(({ key }) => responses.lacks?.(key) === true);
-    if (isMissingFromRecord) return resultOf(check, testCase, ctx, seen);
+    if (round.some(({ key }) => isMissingFromReplay(responses, key))) return resultOf(check, testCase, ctx, seen);
     finalResponses = round.length === 0 ? responses : undefined;
   }
 }

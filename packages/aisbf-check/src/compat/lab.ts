@@ -13,8 +13,8 @@ interface LabPackage {
   readonly startLab: typeof startLabItself;
 }
 
-/** The definition of a fault, as `defineFault` takes it. */
-type FaultRecord<S> = Parameters<typeof defineLabFault<S>>[0];
+/** The argument of `defineFault`. */
+type FaultDefinition<S> = Parameters<typeof defineLabFault<S>>[0];
 type Fault = ReturnType<LabPackage['defineFault']>;
 
 /** @deprecated Import it from `aisbf-check-lab`. */
@@ -68,9 +68,9 @@ export interface EarlierFault extends Fault {
  * @deprecated Import it from `aisbf-check-lab`, where `places` is `targets`.
  */
 export function defineFault<S = undefined>(
-  record: FaultRecord<S> & { readonly places?: NonNullable<FaultRecord<S>['targets']> },
+  record: FaultDefinition<S> & { readonly places?: NonNullable<FaultDefinition<S>['targets']> },
 ): EarlierFault {
-  const { places, ...others } = record;
-  const fault = loadLab('defineFault').defineFault<S>(places === undefined ? others : { targets: places, ...others });
+  const { places, ...currentFields } = record;
+  const fault = loadLab('defineFault').defineFault<S>(places === undefined ? currentFields : { targets: places, ...currentFields });
   return { ...fault, places: fault.targets, defaultPlace: fault.defaultTarget };
 }

@@ -5,26 +5,26 @@
  * probes (requests). The deprecated form lists its probes in `asks`, gets the responses in `seen`, and returns the result directly.
  */
 
-import type { CheckContext, Check as TodaysCheck } from '../checks/core/check.js';
+import type { CheckContext, Check as CurrentCheck } from '../checks/core/check.js';
 import type { Judging } from '../checks/core/judging.js';
-import type { Claim as TodaysClaim, Rule as TodaysRule } from '../diagnose/rule.js';
+import type { Claim as CurrentClaim, Rule as CurrentRule } from '../diagnose/rule.js';
 import type { RunView } from '../judge/run-view.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
 /**
- * Adds `T` to a return type for those who implement the method, but not for those who call it.
- * - In a call, `Open` has its default `never`, so this type is `never` and adds nothing.
- * - When TypeScript checks an implementation against overloads, it replaces `Open` with `any`, so this type is `T`.
+ * Lets an implementation of an overloaded method return `T`, while callers never see `T` in the return type.
+ * - In a call, the type parameter `Open` has its default `never`. This type is then `never`, and adds nothing to a union.
+ * - When TypeScript compares an implementation with the overloads, it sets the type parameter to `any`. This type is then `T`.
  */
 type IfImplemented<Open, T> = Open extends unknown ? T : never;
 
 /**
- * A check lists its test cases and evaluates each of them in `judge`. The current and the deprecated form share one interface instead of a union, so
- * that a class can implement it, and so that a caller of `judge` gets the return type of the form that it calls.
+ * A check lists its test cases and evaluates each of them in `judge`. The two forms of `judge` are overloads in one interface, because a
+ * class cannot implement a union. The overloads also give a caller the exact return type of each form.
  */
-export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysCheck<K>, 'judge'> {
+export interface Check<K extends ResultKind = ResultKind> extends Omit<CurrentCheck<K>, 'judge'> {
   /** @deprecated Yield the probes in `*judge`. */
   asks?: EarlierCheck['asks'];
   /** @deprecated Return `factors` in the result. */
@@ -36,13 +36,13 @@ export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysChe
 }
 
 /** A finding that a diagnosis rule proposes, with the test cases that it explains. */
-export interface Claim extends TodaysClaim {
+export interface Claim extends CurrentClaim {
   /** @deprecated Ignored. The field `outranks` in the definition of a finding now decides between competing findings. */
   readonly specificity?: number;
 }
 
 /** A diagnosis rule, which proposes findings from the results of a run. */
-export interface Rule extends TodaysRule {
+export interface Rule extends CurrentRule {
   /** @deprecated Ignored: each claim names its finding. */
   readonly findings?: readonly string[];
   propose(view: RunView): readonly Claim[];

@@ -50,9 +50,11 @@ export function titleForAll(id: string, titles: readonly string[]): string {
   if (template === undefined) return first;
   const valuesOfTitles = titles.map((title) => titleValues(id, title) ?? {});
   // The pattern includes a preceding "node", so that `node {suspect}` becomes `a node` and not `node a node`.
-  return template.replace(/(?:\bnodes? )?\{(\w+)\}/g, (matched: string, name: string, offset: number) => {
+  const placeholderWithNoun = /(?:\bnodes? )?\{(\w+)\}/g;
+  return template.replace(placeholderWithNoun, (matched: string, name: string, offset: number) => {
     const [value, ...otherValues] = new Set(valuesOfTitles.map((values) => values[name]));
-    if (value !== undefined && otherValues.length === 0) return matched.replace(PLACEHOLDER, () => value);
+    const isSameInAllTitles = value !== undefined && otherValues.length === 0;
+    if (isSameInAllTitles) return matched.replace(PLACEHOLDER, () => value);
     const generic = GENERIC_WORDS[name] ?? '…';
     return offset === 0 ? generic.charAt(0).toUpperCase() + generic.slice(1) : generic;
   });

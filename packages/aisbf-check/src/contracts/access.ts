@@ -7,14 +7,32 @@ import { errorDetailSchema, healthSchema, validationErrorSchema, versionSchema }
 
 // Describes which callers may use which endpoints of an AISBF node, and recognises the responses that grant or refuse access.
 
-/** The kind of caller: `nobody` sends no token, `stranger` an unknown token, `global` a token from the node's configuration, and `user` a user's. */
-export type Caller = 'nobody' | 'stranger' | 'global' | 'user';
+/** The kind of caller, by the token that it sends. */
+export type Caller =
+  /* No token. */
+  | 'nobody'
+  /* A token that the node does not know. */
+  | 'stranger'
+  /* A token from the node's configuration. */
+  | 'global'
+  /* The token of a user. */
+  | 'user';
 
-/**
- * A group of endpoints with the same access rules. `global` paths belong to no user. A user's path is `own` if that user calls it, `another`
- * if another user does, and `user` for all other callers. `-chat` marks the chat endpoint, and `-mcp` the Model Context Protocol endpoint.
- */
-export type EndpointClass = 'global' | 'global-chat' | 'user' | 'user-chat' | 'own' | 'own-chat' | 'another' | 'another-chat' | 'own-mcp';
+/** A group of endpoints with the same access rules. `-chat` marks the chat endpoint, and `-mcp` the Model Context Protocol endpoint. */
+export type EndpointClass =
+  /* Paths that belong to no user. */
+  | 'global'
+  | 'global-chat'
+  /* A user's paths, when the caller is not a user. */
+  | 'user'
+  | 'user-chat'
+  /* A user's paths, when that user is the caller. */
+  | 'own'
+  | 'own-chat'
+  | 'own-mcp'
+  /* A user's paths, when a different user is the caller. */
+  | 'another'
+  | 'another-chat';
 
 /** The response that one kind of caller gets from one class of endpoints. A rule without `refusal` grants access. */
 export interface AccessRule {

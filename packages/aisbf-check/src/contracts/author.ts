@@ -22,7 +22,7 @@ export type Author =
   | 'driver'
   | 'unknown';
 
-/** Whether the response to this request reveals its author. Dashboard pages are HTML like a gateway's error pages, and HEAD returns no body. */
+/** Whether the author can be recognised for this request. It cannot for HEAD (no body) or the dashboard (HTML, like a gateway's error page). */
 export const showsAuthor = (request: ProbeRequest): boolean =>
   request.kind === 'http' && request.method !== 'HEAD' && !request.path.startsWith('/dashboard');
 
@@ -48,13 +48,12 @@ export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author 
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
   if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
-  // `classifyChatResponse` classifies the response to a chat.
   const { code, reachedProvider, detail } = classifyChatResponse(responseView(http));
   const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);
   return reachedProvider && reportsProviderResult ? 'provider' : 'node';
 }
 
-/** The store failures in which the store normally sends no reply. */
+/** With these errors, the connection to MySQL or Redis failed, so there is normally no reply. */
 const CONNECTION_FAILURES: ReadonlySet<ErrorClass> = new Set(['store-refused', 'store-timeout', 'store-tls']);
 
 /** Returns who reported the error of a failed request: MySQL or Redis if it replied with an error, and otherwise our own client. */

@@ -1,9 +1,9 @@
 import type { Identity } from '../cluster-file/cluster.js';
 import type { ChatTarget, ModelRef } from './contract.js';
 
-// Decides the path and the model name (together, the "chat target") with which a caller reaches a model. An identity is a caller with a
-// global token or a user's token. Besides a provider's model, a name can select a rotation (a group of models that take turns) or an
-// autoselect (which picks one for each request). Both exist globally, and as a user's own (`user-rotation`, `user-autoselect`).
+// A chat target is the path and the model name of a chat request. This file chooses the target for a caller (`Identity`) and a model.
+// A model name can also select one of AISBF's routes: a rotation (models that take turns) or an autoselect (a choice for each request).
+// A route is either global or defined by a user.
 
 /** The chat paths for a global token and for a user's token. Measured on 0.99.87; docs/internals/aisbf 1.5. */
 const GLOBAL_CHAT = '/api/v1/chat/completions';
@@ -38,9 +38,9 @@ function asUserDefined(model: ModelRef): ModelRef | undefined {
 }
 
 /**
- * Returns every chat target through which `identity` may reach `model`, the most likely first. A user can have two, because only the node's
- * database knows whether the user is an administrator, and whether the id names one of the user's own rotations or autoselects.
- * @param isBroken whether the release returns 500 for this kind of model; such a kind is never added as a guess
+ * Returns every chat target through which `identity` may reach `model`, the most likely first. For a user, `rotation/quick` may mean the
+ * global rotation or the user's own. Only the node's database knows which of the two the user can reach, so both are returned.
+ * @param isBroken whether the AISBF release returns 500 for this kind of model; such a model is left out of the two candidates
  */
 export function candidateChatTargets(
   model: ModelRef,

@@ -13,10 +13,10 @@ export interface LimitResponse {
   readonly retryAfterMs: number | undefined;
 }
 
-/** A rate limit that allows a smaller burst of requests than this would also reject a single ordinary application. */
+/** A rate limit must allow a burst of at least this many requests. A tighter limit would reject even one ordinary application. */
 export const MIN_BURST = 15;
 
-/** Matches the error page of nginx and its forks. From them a 503 means a rate or connection limit, because a failed node gives 502 or 504. */
+/** Matches the error page of nginx and its forks. Their 503 means a rate or connection limit, because they report a failed node as 502 or 504. */
 const NGINX_PAGE = /<hr><center>(nginx|openresty|angie)/i;
 
 /** `Retry-After` holds either seconds or a date on the server's clock. */

@@ -49,8 +49,9 @@ function eventsOf(body: string): readonly unknown[] {
 }
 
 /**
- * Reassembles the tool calls of a stream, which sends each call in parts that share an index. A part without an index continues the last
- * call. A part begins a new call if it brings a second name: any name without an index, or a different name with the same index.
+ * Reassembles the tool calls of a stream. A stream sends each call in several parts:
+ * - Parts with the same `index` belong to one call, unless a part has a different function name.
+ * - A part without an `index` continues the last call, unless both have a function name.
  */
 function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonly ToolCall[] {
   const calls: ToolCall[] = [];
@@ -60,8 +61,8 @@ function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonl
     const openPosition = index == null ? calls.length - 1 : positionByIndex.get(index);
     const openCall = openPosition === undefined ? undefined : calls[openPosition];
     const bothHaveNames = name !== '' && openCall?.name !== '';
-    const bringsSecondName = bothHaveNames && (index == null || name !== openCall?.name);
-    const continuesOpenCall = openPosition !== undefined && openCall !== undefined && !bringsSecondName;
+    const startsNewCall = bothHaveNames && (index == null || name !== openCall?.name);
+    const continuesOpenCall = openPosition !== undefined && openCall !== undefined && !startsNewCall;
     const position = continuesOpenCall ? openPosition : calls.length;
     if (index != null) positionByIndex.set(index, position);
     const soFar = calls[position] ?? { name: '', arguments: '' };

@@ -11,10 +11,13 @@ const provider = providersSchema.shape.providers.valueType;
 const rotation = rotationsSchema.valueType;
 const autoselect = autoselectsSchema.valueType;
 
+/** A map from ids to objects that keep only these fields. */
 const byId = (fields: z.ZodRawShape) => z.record(z.string(), z.object(fields));
+/** A list of objects that keep only the declared fields of `item`. */
 const listOf = (item: z.ZodObject) => z.array(z.object(item.shape));
 
-const userListing = (list: string) => z.looseObject({ [list]: byId({ source: z.string().optional() }) });
+/** One of a user's listings. Each entry keeps only its `source`. */
+const userListing = (listName: string) => z.looseObject({ [listName]: byId({ source: z.string().optional() }) });
 
 const LISTINGS: readonly { readonly pattern: RegExp; readonly schema: z.ZodType }[] = [
   { pattern: /^\/api\/v1\/providers$/, schema: z.looseObject({ providers: byId(provider.shape) }) },

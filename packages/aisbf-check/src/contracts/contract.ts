@@ -40,9 +40,11 @@ export interface ChatMeaning {
     | 'upstream-garbled'
     | 'upstream-rate-limited'
     | 'client-rate-limited'
+    /* The limits of the user's account tier forbid the request. */
     | 'tier-blocked'
     | 'internal-error'
     | 'gateway-error'
+    /* The response fits no expected format. */
     | 'garbage';
   /** True if a provider may have been called, so that the chat may count towards its cooldown. */
   readonly reachedProvider: boolean;
@@ -54,9 +56,9 @@ export interface ChatMeaning {
   readonly failedOver?: true;
   /** The provider that served the chat, if the response names it. */
   readonly servedBy?: string;
-  /** If a rotation failed after trying its members: their providers, as the response lists them. */
+  /** The providers that a failed rotation tried, as the response lists them. */
   readonly failedProviders?: readonly string[];
-  /** If a rotation failed without trying a member, because all were in cooldown: their providers. */
+  /** The providers of a rotation that failed without any attempt, because all of them were in cooldown. */
   readonly skippedProviders?: readonly string[];
   /** The error of the rotation's last attempt. */
   readonly lastError?: string;
@@ -117,7 +119,7 @@ export interface Member {
 
 /** The expected behaviour of an AISBF node of one release. It consists of data and pure functions, and does no I/O. */
 export interface Contract {
-  /** `aisbf-0.99` is the behaviour of released nodes, and `playbook` is the behaviour that AISBF's playbook describes. */
+  /** `aisbf-0.99` is the behaviour of released nodes. `playbook` is the behaviour that AISBF's documentation (its playbook) describes. */
   readonly id: 'aisbf-0.99' | 'playbook';
   readonly release: string;
   /** The known deviations of this release from the intended behaviour. */
@@ -147,7 +149,10 @@ export interface Contract {
   readonly chatSchema: z.ZodType;
   readonly schemas: Readonly<Record<string, z.ZodType>>;
   refusalOf(response: ResponseView): Refusal | undefined;
-  /** Classifies the response to a chat. `sent` is the kind of model called. It matters for a plain 500: a `direct` chat then reached no provider. */
+  /**
+   * Classifies the response to a chat.
+   * @param sent how the chat was routed; a `direct` chat names its provider, and a plain-text 500 then means that no provider was called
+   */
   meaningOf(response: ResponseView, sent?: 'direct' | 'rotation' | 'autoselect'): ChatMeaning;
   cacheKey(parts: CacheKeyParts): string;
   readonly defaultCachePrefix: string;

@@ -8,11 +8,11 @@ export interface DashboardSurface {
   /** After this many failed logins within the window, the node locks the user name for a while. Each process counts separately. */
   readonly lockout: { readonly failures: number; readonly windowSeconds: number };
   /**
-   * A path that rejects HEAD with an `Allow` header of `methods` methods. Each worker process of a node lists them in its own random order,
-   * so the order identifies the process.
+   * A path that rejects HEAD with an `Allow` header. `methods` is the number of HTTP methods in that header. Each worker process of a node
+   * lists the methods in its own random order, so the order identifies the process.
    */
   readonly manyMethods: { readonly path: string; readonly methods: number };
-  /** A small read-only page that needs a session. */
+  /** The path of a small read-only page that needs a session. Checks request it to test a session. */
   readonly probe: string;
   /** The path for saving and deleting a user's rotation, and the names of the JSON fields for its id and configuration. */
   readonly rotation: { readonly path: string; readonly id: string; readonly config: string };
@@ -71,7 +71,7 @@ export function methodOrder({ status }: Pick<ResponseView, 'status'>, allow: str
   return status === 405 && methods.length === releasedDashboard.manyMethods.methods ? methods.join(' ') : undefined;
 }
 
-/** Returns the URL of a node's redirect to the login page, if it is absolute. It is relative behind a proxy that identifies itself. */
+/** Returns the URL of a node's redirect to the login page. Returns undefined for a relative URL, which a node sends if it detects a proxy. */
 export function loginRedirectUrl({ status }: Pick<ResponseView, 'status'>, location: string | undefined): URL | undefined {
   if (status !== 303 || location === undefined || !URL.canParse(location)) return undefined;
   const page = new URL(location);
@@ -100,6 +100,6 @@ const reloadResultSchema = z.union([
   z.looseObject({ error: z.string().regex(/^Failed to reload configuration: /) }),
 ]);
 
-/** Whether the node dropped its cached configuration. Released nodes do so, and then return 500 (docs/internals/aisbf 1.9). */
+/** Whether the node dropped its cached configuration. A 500 counts too: released nodes drop the cache and then fail (docs/internals/aisbf 1.9). */
 export const hasReloadedConfig = (response: ResponseView): boolean =>
   (response.status === 200 || response.status === 500) && reloadResultSchema.safeParse(response.json).success;

@@ -4,8 +4,9 @@ import type { ContractId } from './registry.js';
 import { rootSchema } from './schemas.js';
 import { isOlderVersion, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
-// Detects which contract (expected behaviour) applies to a cluster: that of an AISBF release, or `playbook`, which is AISBF as its playbook
-// describes it. An endpoint is "open" if it needs no token. On a released node with authentication, `/health` needs one.
+// Detects which contract (description of the expected behaviour) applies to a cluster. There are two: `aisbf-0.99` for released nodes, and
+// `playbook` for AISBF as its documentation describes it. An endpoint is "open" if it needs no token. `/health` is open in the playbook,
+// but not on a released node with authentication.
 
 /** What one node revealed about its version and its authentication. Fields that could not be determined are absent. */
 export interface NodeTraits {
@@ -25,7 +26,7 @@ export interface NodeTraits {
 export interface Decision {
   readonly contract: ContractId;
   readonly release: string;
-  /** Authentication is enabled, but on most nodes a gateway serves or blocks `/health`, so that path cannot be used to test a token. */
+  /** `/health` cannot test a token, because a gateway serves or blocks that path on most nodes. */
   readonly openHealth?: true;
   /** Explains the decision to the user in one sentence. */
   readonly why: string;
@@ -33,7 +34,7 @@ export interface Decision {
 
 const isMajority = (count: number, total: number): boolean => count * 2 > total;
 
-/** Counts the nodes on which `/version` needs a token and `/health` does not. Either a gateway exempts `/health`, or they follow the playbook. */
+/** Counts the nodes on which `/version` needs a token and `/health` does not. Such a node follows the playbook, or a gateway serves its `/health`. */
 const countOpenHealth = (observed: readonly NodeTraits[]): number =>
   observed.filter(({ healthOpen, versionOpen }) => healthOpen === true && versionOpen === false).length;
 
@@ -57,12 +58,12 @@ export function decideContract(observed: readonly NodeTraits[]): Decision {
   const versionSummary = versions.length === 0 ? 'AISBF version unknown' : `AISBF ${versionTexts.join(', ')}`;
   const openHealthCount = countOpenHealth(observed);
   const isHealthMostlyOpen = isMajority(openHealthCount, total);
-  // If most nodes have an open `/health`, a version from 2.0.0 on belongs to other software.
+  // AISBF has no release 2.0.0 or later. Together with an open `/health`, such a version points to other software.
   const mayBeAisbf = (version: string): boolean => !isHealthMostlyOpen || isOlderVersion(version, '2.0.0');
-  const releases = versions.filter(({ version }) => releaseOf(version) !== undefined && mayBeAisbf(version));
-  const [mostFrequent] = releases;
+  const aisbfVersions = versions.filter(({ version }) => releaseOf(version) !== undefined && mayBeAisbf(version));
+  const [mostFrequent] = aisbfVersions;
   const release = mostFrequent === undefined ? undefined : releaseOf(mostFrequent.version);
-  if (release !== undefined && isMajority(sumNodes(releases), sumNodes(versions))) {
+  if (release !== undefined && isMajority(sumNodes(aisbfVersions), sumNodes(versions))) {
     const openHealth = isHealthIntercepted(observed);
     const newerNote = isOlderVersion(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
     const openHealthNote = isHealthMostlyOpen ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';

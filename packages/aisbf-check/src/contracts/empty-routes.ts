@@ -17,12 +17,15 @@ export function hasNoProviders(json: unknown): boolean | undefined {
 
 /**
  * Returns the ids of the rotations that `GET /api/rotations` lists without a member. Such a rotation may still work, because the listing
- * omits members that name only a provider and no model. Only the configuration at {@link rotationPath} shows those.
+ * omits members that name no model. The configuration at {@link rotationPath} shows all members.
  */
 export const rotationsListedEmpty = (rotations: ReturnType<Contract['rotationsOf']>): readonly string[] =>
   [...rotations].filter(([, members]) => members.length === 0).map(([id]) => id);
 
-/** Returns the ids of the autoselects that have no rotation, or only empty ones. Their `fallback` is ignored, as a node uses it only if it is one of these. */
+/**
+ * Returns the ids of the autoselects that have no rotation, or only empty rotations. The `fallback` of an autoselect cannot help, because a
+ * node uses a fallback only if it is among the autoselect's rotations.
+ */
 export const emptyAutoselects = (
   autoselects: ReturnType<Contract['autoselectsOf']>,
   emptyRotations: readonly string[],

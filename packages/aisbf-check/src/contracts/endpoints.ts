@@ -34,7 +34,7 @@ export const releasedEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   autoselects: endpoint('autoselects', '/api/autoselect', 'global', autoselectsSchema, '1.4 (autoselect listings)'),
 };
 
-/** The endpoints as AISBF's playbook describes them. There `/health` needs no token, so `/version` must be used to test one. */
+/** The endpoints as AISBF's documentation (its playbook) describes them. `/health` needs no token, so only `/version` can test a token. */
 export const playbookEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   ...releasedEndpoints,
   health: { ...releasedEndpoints.health, auth: 'open', citation: 'the playbook: /health is open' },

@@ -40,8 +40,9 @@ export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [508], text: /[Ll]oop detected|depth limit/, code: 'all-providers-failed', reachedProvider: true },
   // These are Python errors in the node's own code, or in its tokenizer library.
   { statuses: [500], text: /tiktoken|object has no attribute|is not defined/, code: 'internal-error', reachedProvider: true },
-  // MySQL, Redis or the node's machine failed. The errno values are: no memory, no permission, no file descriptors, disk full, disk read-only.
+  // MySQL or Redis failed.
   { statuses: [500], text: STORE_ERROR, code: 'internal-error', reachedProvider: true },
+  // The node's machine failed. The errno values mean: no memory, no permission, no file descriptors (23 and 24), disk full, disk read-only.
   { statuses: [500], text: /^\[Errno (12|13|23|24|28|30)\] /, code: 'internal-error', reachedProvider: true },
   // The node's JSON parsers return these errors if a provider's response is not JSON.
   {

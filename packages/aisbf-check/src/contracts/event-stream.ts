@@ -12,11 +12,11 @@ export interface StreamView {
   readonly error?: string;
   /** The first line that is not a valid chunk. */
   readonly malformed?: string;
-  /** The stream has ended in either way: it is `closed` or `terminated`. */
+  /** The stream has a finish reason, `[DONE]`, or both. */
   readonly finished: boolean;
-  /** A chunk gave a finish_reason. */
+  /** A chunk had a `finish_reason`. */
   readonly closed: boolean;
-  /** `data: [DONE]` came. */
+  /** The line `data: [DONE]` arrived. */
   readonly terminated: boolean;
   /** The stream went on after its end: a chunk came after `[DONE]`, or more text after the finish reason. A repeated finish reason does not count. */
   readonly wentOn: boolean;
@@ -77,7 +77,9 @@ function applyDataLine(view: StreamView, data: string): StreamView {
   const hasFinishReason = (choice?.finish_reason ?? '') !== '';
   const isBanner = id.startsWith(BANNER_ID_PREFIX);
   const isNewId = !isBanner && id !== '' && id !== view.ids.at(-1);
-  const continuesAfterFinish = view.closed && content !== '' && (isNewId || !hasFinishReason);
+  // A chunk with a finish reason and no new id may only repeat the last chunk, so it is no continuation.
+  const mayRepeatLastChunk = hasFinishReason && !isNewId;
+  const continuesAfterFinish = view.closed && content !== '' && !mayRepeatLastChunk;
   // The stream's id is the first one that does not belong to a banner.
   const hasFinalId = view.id !== undefined && !view.id.startsWith(BANNER_ID_PREFIX);
   return {

@@ -51,7 +51,10 @@ export const httpExchanges = (observations: Iterable<Observation>): readonly Exc
     return request.kind === 'http' && wasSent ? [exchangeOf(request, observation)] : [];
   });
 
-/** Whether a gateway (a balancer or proxy) answers all these requests itself, on purpose: with one status that is neither 5xx nor 429. */
+/**
+ * Whether a gateway (a balancer or proxy) deliberately responds to all these requests in place of a node. The responses must share one
+ * status. A 5xx or 429 does not count, because it shows a failure or a rate limit.
+ */
 export function areInterceptedByGateway(exchanges: readonly Exchange[]): boolean {
   const statuses = new Set(exchanges.map(({ reading }) => reading.status));
   if (statuses.size !== 1) return false;

@@ -26,7 +26,7 @@ export type ChatRouting = 'direct' | 'rotation' | 'autoselect';
 
 const MAX_DETAIL_LENGTH = 300;
 
-/** The values of `reachedProvider`. "Called" includes the cases in which that is only possible. */
+/** The values of `reachedProvider`. `PROVIDER_CALLED` is also used if a provider may have been called. */
 const PROVIDER_CALLED = true;
 const NO_PROVIDER_CALLED = false;
 
@@ -38,7 +38,7 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
 });
 
 /** Classifies a well-formed completion. It is useful if it has text, a tool call, or a stated reason for having neither. */
-const completion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
+const meaningOfValidCompletion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
   isUsefulCompletion
     ? meaning('completed', PROVIDER_CALLED, 'completed', fields)
     : meaning('upstream-garbled', PROVIDER_CALLED, 'the completion has no text, no tool call and no reason for that', {
@@ -85,7 +85,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   const { id, choices, usage } = chat.data;
   const total = usage?.total_tokens;
   const hasUsefulChoice = choices.some((choice) => hasUsefulContent(choice.message, choice.finish_reason, usage));
-  return completion(hasUsefulChoice, {
+  return meaningOfValidCompletion(hasUsefulChoice, {
     ...(id && { completionId: id }),
     text: textOf(choices[0]?.message.content),
     ...omitUndefined({ servedBy: provider }),
@@ -96,6 +96,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
 
 /** Parses the message of a failed rotation, which has one line for each member and one for the last error (docs/internals/aisbf 1.7). */
 function parseRotationFailure(message: string): Pick<ChatMeaning, 'failedProviders' | 'skippedProviders' | 'lastError'> {
+  // A member's line is `• PROVIDER: ...`. The last error follows the heading `**Last error:**`, and is `None` if there was no error.
   const members = [...message.matchAll(/^• ([^:\n]+): /gm)].flatMap(([, provider]) => provider ?? []);
   const tried = /^All providers in rotation '.*' failed after [1-9]\d* attempts/.test(message);
   const lastError = /^\*\*Last error:\*\*\n(?!None$)(.+)$/m.exec(message)?.[1];
@@ -119,6 +120,7 @@ function meaningOfMiddleware(response: ResponseView): ChatMeaning | undefined {
   if (response.status === 401 || response.status === 403) return meaning('refused', NO_PROVIDER_CALLED, parsed.data.error);
   if (response.status === 402) return meaning('tier-blocked', NO_PROVIDER_CALLED, parsed.data.error);
   const isServerError = response.status >= 500;
+  // After a server error, a provider may have been called.
   return meaning(isServerError ? 'internal-error' : 'garbage', isServerError, parsed.data.error);
 }
 
@@ -143,10 +145,13 @@ function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | unde
   if (status === 500 && response.body.trim() === 'Internal Server Error' && response.contentType.startsWith('text/plain')) {
     // A direct chat (one that names its provider) reports provider errors in `detail`, so this error happened before the provider was
     // called. That is not certain for a rotation.
-    return meaning('internal-error', sent !== 'direct', 'Internal Server Error');
+    const mayHaveCalledProvider = sent !== 'direct';
+    return meaning('internal-error', mayHaveCalledProvider, 'Internal Server Error');
   }
   if ([502, 503, 504].includes(status)) {
-    return meaning('gateway-error', status !== 503, `status ${status} from a gateway in front of the node`);
+    // A 503 means that the gateway did not pass the request on.
+    const mayHaveCalledProvider = status !== 503;
+    return meaning('gateway-error', mayHaveCalledProvider, `status ${status} from a gateway in front of the node`);
   }
   // A gateway rate-limited the request, or timed out while receiving it.
   if ((status === 429 || status === 408) && isMadeByGateway(response))
@@ -177,7 +182,7 @@ export function classifyStreamResponse(response: ResponseView, mayEndEarly = fal
   if (stream.chunks === 0) return meaning('garbage', PROVIDER_CALLED, 'the stream is empty');
   if (!stream.finished && !mayEndEarly) return meaning('garbage', PROVIDER_CALLED, 'the stream stopped before its end', fields);
   // A stream without its end counts as useful, because the dropped last chunk may have held the reason why there is no text.
-  return completion(stream.isUseful || !stream.finished, {
+  return meaningOfValidCompletion(stream.isUseful || !stream.finished, {
     ...fields,
     ...(stream.provider !== undefined && { servedBy: stream.provider, failedOver: true as const }),
     ...omitUndefined({ totalTokens: stream.totalTokens }),

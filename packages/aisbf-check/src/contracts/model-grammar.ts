@@ -23,11 +23,11 @@ const isKind = (word: string): word is keyof typeof KINDS => Object.hasOwn(KINDS
  * @returns undefined if the name has neither form, or if an id is empty
  */
 export function parseModel(text: string): ModelRef | undefined {
-  const separator = /[:/]/.exec(text)?.index;
-  if (separator === undefined || /\s/.test(text)) return undefined;
-  const prefix = text.slice(0, separator);
-  const rest = text.slice(separator + 1);
-  if (isKind(prefix)) return rest === '' ? undefined : { kind: KINDS[prefix], id: rest };
+  const separatorIndex = /[:/]/.exec(text)?.index;
+  if (separatorIndex === undefined || /\s/.test(text)) return undefined;
+  const prefix = text.slice(0, separatorIndex);
+  const id = text.slice(separatorIndex + 1);
+  if (isKind(prefix)) return id === '' ? undefined : { kind: KINDS[prefix], id };
   const slash = text.indexOf('/');
   if (slash <= 0 || slash === text.length - 1) return undefined;
   return { kind: 'provider', id: text.slice(0, slash), model: text.slice(slash + 1) };

@@ -18,7 +18,7 @@ const NAME_IN_PATH = /^\/api\/(?!v1\/|u\/)([^/]+)(?:\/chat\/completions)?$/;
 
 const isUserPath = (routed: string): boolean => routed.startsWith('/api/u/');
 
-/** Returns the quirk that makes every POST to this path return 500 in the releases that have it, or undefined (docs/internals/aisbf 1.8). */
+/** Returns the quirk that breaks this path, or undefined. In a release with that quirk, every POST to the path returns 500 (docs/internals/aisbf 1.8). */
 export function quirkThatBreaks(path: string): QuirkId | undefined {
   const routed = routedPath(path);
   return isUserPath(routed) ? undefined : BROKEN_ENDPOINTS.find(({ pattern }) => pattern.test(routed))?.quirk;
@@ -33,12 +33,13 @@ export function quirkThatBreaks(path: string): QuirkId | undefined {
 export function inferenceKindAt(path: string): 'chat' | 'handled' | 'proxied' {
   const routed = routedPath(path);
   if (routed.endsWith('/chat/completions') || PROVIDER_CHAT_PATH.test(routed)) return 'chat';
+  // The node itself processes MCP (Model Context Protocol) calls and the paths in `BROKEN_ENDPOINTS`.
   return routed.startsWith('/mcp') || quirkThatBreaks(routed) !== undefined ? 'handled' : 'proxied';
 }
 
 /**
- * Resolves the `model` of a chat whose path says how to read it (docs/internals/aisbf 1.5). For example, under `/api/rotations` it is the
- * id of a rotation, and under `/api/alpha` it is a model of the provider `alpha`. Returns undefined for any other path.
+ * Resolves the `model` field of a chat by the chat's path (docs/internals/aisbf 1.5). Under `/api/rotations`, the field is the id of a
+ * rotation. Under `/api/alpha`, the field is a model of the provider `alpha`. Returns undefined if the path names no route or provider.
  */
 export function modelInPath(path: string, model: string): ModelRef | undefined {
   const [, name] = NAME_IN_PATH.exec(routedPath(path)) ?? [];

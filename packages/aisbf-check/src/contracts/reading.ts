@@ -26,7 +26,7 @@ export interface ResponseReading {
   readonly meaning: ChatMeaning;
 }
 
-/** "Other inference" is a request to a provider that is not a chat, such as one for embeddings. Any 2xx response to it is a success. */
+/** The meaning of a 2xx response to a provider request that is not a chat (`isOtherInference`), such as a request for embeddings. */
 const OTHER_INFERENCE_SUCCEEDED: ChatMeaning = { code: 'completed', reachedProvider: true, detail: 'completed' };
 
 /** Computes each field on demand, because a large run has tens of thousands of responses and most callers need only one field. */
@@ -75,7 +75,8 @@ class HttpReading implements ResponseReading {
   }
 }
 
-const NO_CHAT: ChatMeaning = { code: 'garbage', reachedProvider: false, detail: 'no HTTP response' };
+/** The code `garbage` stands for every outcome that fits no expected format. */
+const NO_HTTP_RESPONSE: ChatMeaning = { code: 'garbage', reachedProvider: false, detail: 'no HTTP response' };
 
 const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): ResponseReading => ({
   author,
@@ -84,7 +85,7 @@ const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): R
   words,
   errorNumber,
   refusal: undefined,
-  meaning: NO_CHAT,
+  meaning: NO_HTTP_RESPONSE,
 });
 
 /** Interprets a response from a node, the balancer or a store (MySQL or Redis). Runner, checks and diagnosis all use this, so that they agree. */

@@ -25,8 +25,8 @@ export interface Variant {
 }
 
 /**
- * Builds a contract, which describes the expected behaviour of a node. `aisbf-0.99` includes the quirks (known bugs) of `release`.
- * `playbook` is AISBF as its playbook describes it: it has no quirks, and its release is always `as-designed`.
+ * Builds a contract, which describes the expected behaviour of a node. The contract `aisbf-0.99` includes the quirks (known bugs) of
+ * `release`. The contract `playbook` follows AISBF's documentation: it has no quirks, and ignores `release`.
  */
 export function contractFor(id: ContractId, release?: string, { openHealth = false }: Variant = {}): Contract {
   const effectiveRelease = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
@@ -36,7 +36,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     ...quirksOf(effectiveRelease),
     ...(id !== 'playbook' && openHealth ? ([HEALTH_OPEN] as const) : []),
   ]);
-  // Some releases fail on user-defined models. A release newer than the known ones may have fixed that, so there they are tried.
+  // Some releases fail on user-defined models. A release newer than the known ones may have fixed that, so no model counts as broken for it.
   const isBroken = (model: ModelRef): boolean => !isNewerThanKnown && isBrokenByQuirk(model, quirks);
   // The playbook writes a model name as `rotation:quick`, and released nodes expect `rotation/quick`.
   const separator = id === 'playbook' ? ':' : '/';
@@ -77,7 +77,7 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
   };
 }
 
-/** Rebuilds the contract of a stored record. An empty `release` means that the run did not detect one. */
+/** Rebuilds the contract of a stored run. An empty `release` means that the run detected no release. */
 export const contractOf = (id: ContractId, release: string, quirks: readonly string[] = []): Contract =>
   contractFor(id, release === '' ? undefined : release, { openHealth: quirks.includes(HEALTH_OPEN) });
 

@@ -3,8 +3,9 @@ import type { Observation } from '../model/observation.js';
 /**
  * Whether the built-in checks and the diagnosis may draw conclusions from an observation (a recorded request with its outcome).
  *
- * Requests of built-in checks always count. A spec (a user-defined test) can send any request, so its errors say nothing about the cluster.
- * A spec's chats do count if they completed or got no response, because they can explain why other requests to a node were slow.
+ * Requests of built-in checks always count. Requests of a spec (a user-defined test) usually do not: a spec can send anything, so its errors
+ * say nothing about the cluster. The exception is a spec's chat that completed or got no response. Such a chat can explain why other
+ * requests to the node were slow.
  */
 export function isGeneralEvidence({ question: request, outcome }: Observation): boolean {
   const specStep = request.step;

@@ -8,7 +8,7 @@ import { errorDetailSchema } from './schemas.js';
 
 const supported = RELEASES.filter((release) => release.supported).map(({ release }) => release);
 
-/** Every release from the oldest to the newest is supported, even one that `RELEASES` does not list. */
+/** Every release between these two is supported, even if `RELEASES` does not list it. */
 export const OLDEST_RELEASE: string = supported[0] ?? DEFAULT_RELEASE;
 export const NEWEST_RELEASE: string = supported.at(-1) ?? DEFAULT_RELEASE;
 

@@ -12,8 +12,7 @@ import { attributionsOf, unexplainedCasesOf } from './locate/cases/remainder.js'
 import { informativeRequests } from './locate/next-requests.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 
-// Chooses test cases to run again, so that the diagnosis can decide between possible causes. A `RunView` is an evaluated run, and its
-// `cells` are the test cases. Each `JudgedCase` has a definition (`cell`) and a result (`verdict`).
+// Chooses test cases to run again, so that the diagnosis can decide between possible causes.
 
 /** At most this many requests are sent before the results are evaluated again. */
 const MAX_BATCH_REQUESTS = 8;
@@ -30,12 +29,12 @@ export interface RepeatLimits {
   readonly allow: readonly Allowance[];
 }
 
-/** Whether all requests of the test case were fast. The `evidence` of a result lists the keys of its requests. */
+/** Whether all requests of the test case were fast. The `evidence` of a result lists the keys of the requests. */
 function isQuick({ seen: requestsByKey }: RunView, { verdict: result }: JudgedCase): boolean {
   return result.evidence.every((key) => (requestsByKey.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
 }
 
-/** True if an earlier repeat of the test case gave no result, because a request was not sent or cannot be repeated. */
+/** True if an earlier repeat of the test case gave no result. That happens if a request was not sent or cannot be repeated. */
 function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, attempts }: JudgedCase): boolean {
   const startedRepeats = repeated.filter(({ cells: caseIds }) => caseIds.includes(id)).length;
   // `attempts.of` counts all results of the test case, including the first.
@@ -44,18 +43,19 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
 }
 
 /**
- * Chooses the test cases to run again when the failures have several possible explanations. It prefers those whose result the explanations
- * predict most differently. The list is empty if every cause is known, or if no repeat would add information.
+ * Chooses the test cases to run again when the failures have several possible causes. It prefers test cases that would pass under one
+ * cause and fail under another. The list is empty if every cause is known, or if no repeat would add information.
  */
 export function casesToRepeat(run: RunView, checks: readonly Check[], { most: maxRequests, allow }: RepeatLimits): readonly CaseId[] {
   // Specs, the user-defined tests, are never repeated.
   const view = withoutSpecs(run);
-  // `unexplainedCasesOf` returns the unexplained test cases of each check that has an unexplained failure.
   const noneExplained = new Set<CaseId>();
-  if (unexplainedCasesOf(view, noneExplained).length === 0) return [];
-  // The diagnosis rules explain the failures with a known pattern. A statistical comparison attributes the others to a cause.
+  const hasFailuresToExplain = unexplainedCasesOf(view, noneExplained).length > 0;
+  if (!hasFailuresToExplain) return [];
+  // The diagnosis rules explain failures that fit a known pattern. A statistical comparison attributes the remaining failures to a cause.
   const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
   const attributions = attributionsOf(view, explained);
+  // The kind `everything` means that all requests fail, so the cause is the whole cluster.
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
   const failedProviders = new Set(
@@ -63,21 +63,23 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
   /** Returns the number of requests that a repeat takes, or undefined if the test case must not be repeated. */
-  const priceOf = (judged: JudgedCase): number | undefined => {
-    const check = checksById.get(judged.cell.check);
+  const requestCountOf = (testCase: JudgedCase): number | undefined => {
+    const { cell: definition } = testCase;
+    const check = checksById.get(definition.check);
     // `needs` lists alternative sets of side effects. One fully allowed set is enough.
     const isAllowed = check?.needs(view.ctx).some((effects) => effects.every((effect) => effect === 'read' || allow.includes(effect)));
     if (check === undefined || !isAllowed) return undefined;
-    if (!isQuick(view, judged) || hadRepeatWithoutResult(view, judged)) return undefined;
-    const { requests, completions } = check.worstCase(judged.cell, view.ctx);
-    // `spends` allows chats. Even then, one more failure of a provider may make the nodes suspend it.
-    const mayChat = allow.includes('spends') && !providersOf(judged).some((provider) => failedProviders.has(provider));
-    return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
+    if (!isQuick(view, testCase) || hadRepeatWithoutResult(view, testCase)) return undefined;
+    const { requests, completions: chats } = check.worstCase(definition, view.ctx);
+    // Chats need the permission `spends`. A provider that has failed gets no more chats, because the nodes might then suspend it.
+    const mayChat = allow.includes('spends') && !providersOf(testCase).some((provider) => failedProviders.has(provider));
+    return chats > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
+  // An observation is the form in which the statistical comparison takes a test case.
   const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
   const candidates = samples.flatMap(({ cell: testCase, observation }) => {
-    const price = priceOf(testCase);
-    return price === undefined || price > maxRequests ? [] : [{ id: testCase.id, price, observation }];
+    const requestCount = requestCountOf(testCase);
+    return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: testCase.id, requestCount, observation }];
   });
   const informativeIndexes = informativeRequests(
     samples.map(({ observation }) => observation),
@@ -86,11 +88,12 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
   );
   const informativeCandidates = informativeIndexes.map((index) => candidates[index]).filter((candidate) => candidate !== undefined);
   const chosen = new Set<CaseId>();
-  let remainingRequests = view.cells.length > LARGE_RUN_CASES ? maxRequests : Math.min(MAX_BATCH_REQUESTS, maxRequests);
-  for (const { id, price } of informativeCandidates) {
-    if (chosen.has(id) || price > remainingRequests) continue;
+  const isLargeRun = view.cells.length > LARGE_RUN_CASES;
+  let remainingRequests = isLargeRun ? maxRequests : Math.min(MAX_BATCH_REQUESTS, maxRequests);
+  for (const { id, requestCount } of informativeCandidates) {
+    if (chosen.has(id) || requestCount > remainingRequests) continue;
     chosen.add(id);
-    remainingRequests -= price;
+    remainingRequests -= requestCount;
   }
   return [...chosen];
 }

@@ -11,7 +11,7 @@ const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.0
 /**
  * Compares the failures of read requests through the balancer with those of direct requests to the nodes. It also states whether the
  * failures came at a regular interval.
- * @param reads the test case that sent the requests; in its result data, `of` is a total
+ * @param reads the test case that sent the requests; its result stores counts as `failed` out of `of`
  */
 export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
   const failures = dataNumber(reads, 'failed');

@@ -12,9 +12,9 @@ export interface Counted {
   readonly noun: 'test' | 'request' | 'chat';
   /** The words after the noun, such as `of shared-cache`. */
   readonly which?: string;
-  /** True if the suspects have no other tests that these words describe, so the sentence may say "all". */
+  /** True if the count covers every such test of the suspects. The sentence may then say "all". */
   readonly isAll?: boolean;
-  /** True if the tests without the suspects are not the same tests as those with them, so the sentence must not say "the same". */
+  /** True if the two groups of tests differ in more than the suspects. The sentence must then not say "the same". */
   readonly differsOtherwise?: boolean;
 }
 
@@ -59,7 +59,7 @@ export const suspectsLocationPhrase = (suspects: readonly Suspect[]): string =>
     .map(({ inside }) => inside)
     .join(' ');
 
-const fail = (count: number): string => (count === 1 ? 'fails' : 'fail');
+const failVerb = (count: number): string => (count === 1 ? 'fails' : 'fail');
 
 /**
  * Returns a finding's first line of evidence, which compares the tests that involve the suspects (`inside`) with the others (`outside`):
@@ -70,16 +70,16 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   const contrasts = contrastsOf(suspects);
   const allPrefix = isAll && inside.of > 2 ? 'all ' : '';
   const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${allPrefix}${inside.of}`;
-  const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), suspectsLocationPhrase(suspects)];
-  const here = words.filter((word) => word !== '').join(' ');
-  if (outside.of === 0) return here;
+  const words = [count, inside.of === 1 ? noun : `${noun}s`, which, failVerb(inside.failed), suspectsLocationPhrase(suspects)];
+  const insideClause = words.filter((word) => word !== '').join(' ');
+  if (outside.of === 0) return insideClause;
   const onlyContrast = contrasts.length === 1 ? contrasts[0] : undefined;
   const elsewhere = onlyContrast?.outside ?? 'elsewhere';
-  if (outside.failed > 0) return `${here}; ${outside.failed} of ${outside.of} ${fail(outside.failed)} ${elsewhere}`;
+  if (outside.failed > 0) return `${insideClause}; ${outside.failed} of ${outside.of} ${failVerb(outside.failed)} ${elsewhere}`;
   // Requests to another route or provider are different requests, so the sentence must not call them "the same".
   if (differsOtherwise || suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
-    return `${here}; none of ${outside.of} fails ${elsewhere}`;
-  return `${here}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
+    return `${insideClause}; none of ${outside.of} fails ${elsewhere}`;
+  return `${insideClause}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
 }
 
 /** Whether a finding's evidence should begin with the sentence of counts. That needs suspects, and counts that point to them. */

@@ -49,10 +49,11 @@ function tlsOptionsAndUrl(address: TargetAddress, path: string): { readonly url:
   const real = new URL(address.url);
   const port = real.port === '' ? '443' : real.port;
   words.push('--connect-to', shellQuote(`${tls.serverName}:${port}:${real.hostname}:${port}`));
-  return { url: `${real.protocol}//${tls.serverName}:${port}${real.pathname.replace(/\/$/, '')}${path}`, words };
+  const basePath = real.pathname.replace(/\/$/, '');
+  return { url: `${real.protocol}//${tls.serverName}:${port}${basePath}${path}`, words };
 }
 
-/** Returns the URL of a path, and the curl options that reach it as the probes did: TLS, proxy and Host header. */
+/** Returns the URL of a path, and the curl options (`words`) that the run's own connection needed: TLS, proxy and Host header. */
 export function curlTarget(
   address: TargetAddress,
   path: string,
@@ -110,6 +111,6 @@ export function curlCommandFor(request: HttpRequest, cluster: Cluster, { statusO
   const json = shellQuote(JSON.stringify(request.body));
   if (request.headers?.['content-type'] === undefined) words.push('-H', shellQuote('Content-Type: application/json'));
   if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(url)].join(' ');
-  // printf pads the body with spaces to the size that the probe sent.
+  // printf pads the body with spaces to the size of the original request. `-H Expect:` stops curl from waiting for `100 Continue`.
   return [`printf '%-${request.bodyBytes}s' ${json} |`, ...words, '-H Expect: --data-binary @-', shellQuote(url)].join(' ');
 }

@@ -12,12 +12,12 @@ import { repeatChatCommand } from './failed-request.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
 // Builds the shell command with which a user can repeat the request that made a test fail.
-// Suspects are the components that a finding blames, each with a kind (`factor`) and a name (`level`). A test case has a definition
-// (`cell`) and a result (`verdict`), whose `evidence` lists the keys of its requests. `entry` says whether it went through the balancer.
+// The suspects are the components that a finding blames, such as `{ factor: 'node', level: 'aisbf-2' }`.
 
 /** One failed test case that the finding explains, with the suspects of that finding. */
 interface Failure {
   readonly view: RunView;
+  /** Its field `cell` is the definition of the test case, and `verdict` is the result. */
   readonly testCase: JudgedCase;
   readonly suspects: readonly Suspect[];
 }
@@ -31,7 +31,8 @@ const isSuspect = ({ suspects }: Failure, node: string): boolean =>
 
 /** Whether a request goes where the failure is: to the balancer, to a suspected node, or to any node if none is suspected. */
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
-  if (failure.testCase.cell.entry === 'balancer') return to.kind === 'balancer';
+  const wentThroughBalancer = failure.testCase.cell.entry === 'balancer';
+  if (wentThroughBalancer) return to.kind === 'balancer';
   const namesNode = failure.suspects.some(({ factor }) => factor === 'node');
   return to.kind === 'node' && (!namesNode || isSuspect(failure, to.id));
 }
@@ -40,18 +41,22 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
 function whatToLookAt(failure: Failure): string {
   const { view, testCase, suspects } = failure;
   const aspect = failedOnlyByTiming(testCase) ? 'time' : 'response';
+  // A comparison with another node helps only if a node or the way into the cluster (`entry`) is suspected.
   const isComparable = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
   const unsuspectedNode = isComparable ? probedNodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
-  return unsuspectedNode === undefined ? `look at the ${aspect}` : `compare the ${aspect} with ${unsuspectedNode.replace(/[^\w.-]/g, '_')}`;
+  if (unsuspectedNode === undefined) return `look at the ${aspect}`;
+  const shellSafeNode = unsuspectedNode.replace(/[^\w.-]/g, '_');
+  return `compare the ${aspect} with ${shellSafeNode}`;
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  // `repeatChatCommand` builds the curl command. If the response was too slow, the command also prints its duration.
+  // Despite its name, `repeatChatCommand` builds the curl command for any HTTP request.
   const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChatCommand(failure.view, request) : undefined;
+  // If the response was only too slow, the command also prints the duration.
   return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }
 
-/** Double quotes keep the strings of a statement readable, but a shell expands some characters in them. */
+/** Quotes SQL for the shell. Double quotes are easier to read, and are used unless the shell would expand a character inside them. */
 const quoteStatement = (statement: string): string => (/["$`\\!]/.test(statement) ? shellQuote(statement) : `"${statement}"`);
 
 function sqlCommand(request: SqlRequest): string | undefined {
@@ -61,8 +66,8 @@ function sqlCommand(request: SqlRequest): string | undefined {
 }
 
 /**
- * Returns the commands for a "bracket" request, which sends chats (`stimuli`) and then reads a store (`after`). The chat and the look-up
- * of its cache entry show the result only together. The chat keeps its original prompt, because the cache key depends on it.
+ * Returns two commands for a "bracket" request: one sends its chat, and one then looks up the chat's cache entry in Redis.
+ * The chat keeps its original prompt, because the cache key depends on the prompt.
  */
 function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequest): string | undefined {
   const { cluster } = failure.view.ctx;
@@ -114,6 +119,7 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
   for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
     // A merged run was made from several locations (vantage points), and each has its own addresses for the cluster.
     const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
+    // `evidence` lists the keys of the test case's requests. The first request decided the result.
     const [firstKey] = testCase.verdict.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     const command = request && commandOf({ view: viewOfLocation, testCase, suspects }, request);

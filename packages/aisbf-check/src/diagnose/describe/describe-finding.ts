@@ -29,18 +29,19 @@ const fill = (text: string, values: Values): string =>
 export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
   const { id, values } = named;
   const definition = definitionOf(id);
+  // A later variant overrides an earlier variant. A `refinement` is the name of a second variant.
   const variantNames = 'variants' in named ? named.variants : [named.variant, named.refinement];
   const variants = variantNames.map((name) => (name === undefined ? undefined : definition.variants?.[name]));
   const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign({}, definition, ...variants);
   // Likely causes belong to one title, so a variant that changes the title does not inherit them.
   const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;
   const names = suspectNames(suspects);
-  const [short, full] = [joinNamesShort(names), joinAllNames(names)];
-  const fillInFull = (text: string): string => fill(text, { ...values, suspect: full, suspects: full });
+  const [shortList, fullList] = [joinNamesShort(names), joinAllNames(names)];
+  const fillInFull = (text: string): string => fill(text, { ...values, suspect: fullList, suspects: fullList });
   const causes = compact(likely ?? []).map(({ cause, check }) => ({ cause: fillInFull(cause), check: fillInFull(check) }));
   return {
     id,
-    title: fill(formFor(title, suspects), { ...values, suspect: short, suspects: short }),
+    title: fill(formFor(title, suspects), { ...values, suspect: shortList, suspects: shortList }),
     severity,
     symptom,
     layer,

@@ -5,7 +5,7 @@ import type { QuotedErrorClass } from '../facts/error-classes.js';
 export interface Parties {
   /** The component that tried to connect or to log in. */
   readonly caller: string;
-  /** The failed call tried to reach this target. */
+  /** The component that the caller tried to reach. */
   readonly target: string;
   /** The component that produced the error message. */
   readonly reporter: string;
@@ -51,36 +51,33 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   disk: {
     name: 'a disk error',
     isInfrastructure: true,
-    firstCheck: ({ reporter: speaker }) =>
-      `Run \`df -h\` and \`df -i\` on the machine of ${speaker}, and look for a volume that is full or read-only.`,
+    firstCheck: ({ reporter }) =>
+      `Run \`df -h\` and \`df -i\` on the machine of ${reporter}, and look for a volume that is full or read-only.`,
   },
   memory: {
     name: 'a lack of memory',
     isInfrastructure: true,
-    firstCheck: ({ reporter: speaker }) =>
-      `Compare the memory that ${speaker} uses with its limit, and with that of its machine or container.`,
+    firstCheck: ({ reporter }) => `Compare the memory that ${reporter} uses with its limit, and with that of its machine or container.`,
   },
   'process-limit': {
     name: 'a process limit',
     isInfrastructure: true,
-    firstCheck: ({ reporter: speaker }) =>
-      `Count the open files, sockets and threads of ${speaker}, and compare them with /proc/PID/limits.`,
+    firstCheck: ({ reporter }) => `Count the open files, sockets and threads of ${reporter}, and compare them with /proc/PID/limits.`,
   },
   'connection-limit': {
     name: 'a connection limit',
-    firstCheck: ({ reporter: speaker }) =>
-      `Count the connections of ${speaker} by client, and compare them with the limit that the error names.`,
+    firstCheck: ({ reporter }) => `Count the connections of ${reporter} by client, and compare them with the limit that the error names.`,
   },
   'file-permission': {
     name: 'a permission error',
     isInfrastructure: true,
-    firstCheck: ({ reporter: speaker }) => `Compare owner and mode of the file in the error with the user that ${speaker} runs as.`,
+    firstCheck: ({ reporter }) => `Compare owner and mode of the file in the error with the user that ${reporter} runs as.`,
   },
   software: {
     name: 'a Python exception',
     isInfrastructure: true,
-    firstCheck: ({ reporter: speaker }) =>
-      `Read the traceback in the log of ${speaker}. Then compare its image and packages (\`pip freeze\`) with those before the last deployment.`,
+    firstCheck: ({ reporter }) =>
+      `Read the traceback in the log of ${reporter}. Then compare its image and packages (\`pip freeze\`) with those before the last deployment.`,
   },
   'api-key': {
     name: 'a rejected API key',
@@ -92,8 +89,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'rate-limit': {
     name: 'a rate limit',
-    firstCheck: ({ reporter: speaker }) =>
-      `Compare the rate of requests with the limit of ${speaker}, which may count by key or by address.`,
+    firstCheck: ({ reporter }) => `Compare the rate of requests with the limit of ${reporter}, which may count by key or by address.`,
   },
   'no-connection': {
     name: 'a connection error',

@@ -10,6 +10,7 @@ import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 // Counts the failures that support a claim, which is a proposed finding. The counts compare test cases that involve the claim's suspects
 // (`culprits`) with controls: test cases that are alike, but do not involve the suspects.
 
+/** Counts the failures and the total, as in "3 `failed` `of` 10". */
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(isFailedCase).length, of: cases.length });
 
 /**
@@ -28,7 +29,7 @@ const caseGrouperFor = memoizePerObject((view: RunView) => {
   };
 });
 
-/** True if each control differs from some failure only in the suspects. */
+/** True if every control has a matching failure: the same request, apart from the suspected component. */
 function areEqualButForSuspects(
   view: RunView,
   failures: readonly JudgedCase[],
@@ -44,18 +45,19 @@ function areEqualButForSuspects(
 
 /**
  * Returns the evidence of a claim: its facts, and the failure counts with the suspects (`inside`) and without them (`outside`).
- * It counts the explained failures, and each evaluated test case that differs from one of them only in the suspected component.
- * For a claim that compares with `same-checks`, it counts all evaluated test cases of the same checks.
+ * The counts cover the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component.
+ * With `comparedWith: 'same-checks'`, the counts cover all evaluated test cases of the failed checks.
  */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
   const { culprits: suspects, facts } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(suspects);
   const failures = casesWithIds(view, explains).filter(isFailedCase);
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, suspects));
-  // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
+  // Failures without the suspects are usually side effects: a healthy node may read what a faulty node wrote. They count only as a fallback.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
   const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
   const groups = caseGrouperFor(view)(fields);
+  // `hasFactorsOf` keeps the test cases that can be compared. For example, if a node is suspected, a test case must have a node.
   const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, suspects));
   const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, suspects));
   const inside = tally(withSuspects);

@@ -6,30 +6,28 @@ import { destinationName } from '../../model/key.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-// A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command, which
-// says what the run got: `; # 403 here, 200 on aisbf-1`. An `Exchange` is a request with its response (`http`), if there was one.
-// An address is a node or the balancer. `memoizePerObject` memoizes a function for each run (`view`).
+// A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command.
+// The comment says what the run got: `; # 403 here, 200 on aisbf-1`.
 
 /** What users should expect when they repeat a failed request by hand. */
 export interface Expectation {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
-  /** How many of the equal requests to this address got that result. */
+  /** The same request was sent `of` times to this address (a node or the balancer), and got that result `times` times. */
   readonly times: number;
-  /** How many equal requests were sent to this address. */
   readonly of: number;
   /** A node on which the same request got a healthy response, with that response's status. */
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
-/** Keeps only the fields of a chat's body that make 2 chats the same request. Any other kind of body becomes `{}`. */
+/** Keeps only the fields by which chats are compared. Any other kind of body becomes `{}`. */
 const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
 /** Returns a key that is equal for the same request to any address. It ignores the prompt, because each chat has a different one. */
 const requestSignature = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
-/** Every HTTP request that the run sent. */
+/** Returns every HTTP request that the run sent, with its response. The list is cached for each run. */
 export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
 
 /** Groups the run's exchanges by {@link requestSignature}, and each group by the address that the requests went to. */
@@ -43,8 +41,10 @@ const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
   );
 });
 
-/** The keys of the requests that decided a passed test case (`cells` are the test cases). The deciding request comes first in a result's evidence. */
-const passedKeys = memoizePerObject((view: RunView) => new Set(view.cells.filter(isPassedCase).map(({ verdict }) => verdict.evidence[0])));
+/** Returns the key of the deciding request of each passed test case. That key comes first in the `evidence` of the result. */
+const passedKeys = memoizePerObject(
+  ({ cells: testCases }: RunView) => new Set(testCases.filter(isPassedCase).map(({ verdict: result }) => result.evidence[0])),
+);
 
 export const statusTextOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
 
@@ -69,18 +69,20 @@ export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   };
 }
 
+const shellSafe = (name: string): string => name.replace(/[^\w.-]/g, '_');
+
 /**
- * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. The semicolon ends the command before it. This matters in an interactive zsh,
- * which by default does not treat `#` as a comment (INTERACTIVE_COMMENTS): curl would take the words for hosts and send them the token.
+ * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. The semicolon is needed, because an interactive zsh does not treat `#`
+ * as a comment by default. Without the semicolon, curl would take the words of the comment for hosts, and send them the token.
  */
 export function expectationComment({ result, times, of, control }: Expectation): string {
   const share = times === of ? '' : ` in ${times} of ${of}`;
-  const comparison = control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`;
+  const comparison = control === undefined ? '' : `, ${control.status} on ${shellSafe(control.node)}`;
   return `; # ${result} here${share}${comparison}`;
 }
 
-/** Returns the shell comment for the first unhealthy request among those that a command repeats (`isRepeated`), or '' if all were healthy. */
+/** Returns the shell comment for the first unhealthy request that matches `isRepeated`, or '' if all matching requests were healthy. */
 export function commentOnFirstFailure(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
-  const failure = sentExchanges(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
+  const failure = sentExchanges(view).find((exchange) => isRepeated(exchange.request) && !isHealthy(view, exchange));
   return failure === undefined ? '' : expectationComment(expectationOf(view, failure));
 }

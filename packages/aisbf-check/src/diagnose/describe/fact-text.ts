@@ -14,7 +14,7 @@ type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
 /** One test case or several. Each has its identifying fields in `cell` and its result in `verdict`. */
 type Cases = JudgedCase | readonly JudgedCase[];
 
-/** A template literal that is undefined if one of its values is. */
+/** A tag for template literals. It returns the usual string, or undefined if any interpolated value is undefined. */
 export const factIfDefined = (parts: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): string | undefined =>
   values.includes(undefined) ? undefined : String.raw({ raw: parts }, ...values);
 

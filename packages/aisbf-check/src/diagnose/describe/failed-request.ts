@@ -14,13 +14,14 @@ import { type Expectation, expectationComment, expectationOf, isHealthy, sentExc
 // Chooses the failed request that best demonstrates a claim (a proposed finding), and turns it into a curl command for the user.
 // The claim's `culprits` are its suspects, each with a kind (`factor`) and a name (`level`).
 
-/** A request that could be shown. It got its result in `times` out of `of` attempts, and `control` is a node where it worked. */
+/** A request that could be shown, with its results in the run. It failed `times` times in `of` attempts. `control` is a node where it worked. */
 type Candidate = Expectation & { readonly exchange: Exchange };
 
-/** For an intermittent fault, the command loops until this many failures are expected. Only 2% of such loops then show no failure. */
+/** For an intermittent fault, the command is a loop. The loop is long enough to expect this many failures, so only 2% of loops show none. */
 const EXPECTED_FAILURES = 4;
-/** The number of hex digits of the nonce in a chat's prompt. */
+/** Each chat's prompt contains a nonce of this many hex digits, after the word `aisbf-check`. */
 const NONCE_LENGTH = 20;
+const NONCE_IN_PROMPT = /(?<=aisbf-check )[0-9a-f]{20}/;
 const MAX_REPEATS = 100;
 
 /** True if the request changes nothing, and needs no session, temporary token, client address or burst of other requests. */
@@ -32,58 +33,65 @@ const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, htt
   chat?.atOnce !== true &&
   http?.status !== 429;
 
-/** Returns the suspected nodes or the balancer. The list is empty if the suspect is behind all of them, such as a provider. */
+/** Returns the suspected nodes, or the balancer. The list is empty for any other suspect, such as a provider. */
 function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
   if (suspects.some(({ factor, level }) => factor === 'entry' && level === 'balancer')) return ['balancer'];
   return suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
 }
 
 /** Returns a key that is equal for similar requests: those with the same target, method, kind of chat and kind of token. */
-const familyOf = ({ to, method, chat, bearer }: HttpRequest): string => `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
+const similarityKey = ({ to, method, chat, bearer }: HttpRequest): string =>
+  `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
 
 /** True if repeating the request is likely to fail again. */
-function failsAgain(view: RunView, { exchange: { request }, result, times, of }: Candidate, { comparedWith }: Claim): boolean {
+function failsAgain(
+  view: RunView,
+  { exchange: { request }, result, times: failures, of: attempts }: Candidate,
+  { comparedWith }: Claim,
+): boolean {
   const testsBodySize = request.bodyBytes !== undefined;
-  // A request that fails only sometimes needs a loop. A loop of chats would cost money, and may put a provider into cooldown.
-  if (times < of) return times > 1 && request.effect === 'read' && !testsBodySize;
+  // A request that fails only sometimes needs a loop. A loop of chats would cost money, and may make the nodes suspend a provider.
+  if (failures < attempts) return failures > 1 && request.effect === 'read' && !testsBodySize;
+  // A claim about an intermittent fault has `comparedWith: 'same-checks'`. The balancer may choose another node each time.
   const mayBeIntermittent = comparedWith === 'same-checks' || request.to.kind !== 'node';
-  if (of > 2 || testsBodySize || !mayBeIntermittent) return true;
+  if (attempts > 2 || testsBodySize || !mayBeIntermittent) return true;
   // 1 or 2 failures may be chance, so all similar requests must have failed in the same way.
-  const family = sentExchanges(view).filter((other) => familyOf(other.request) === familyOf(request));
-  return family.length > 1 && family.every((other) => statusTextOf(other) === result);
+  const similar = sentExchanges(view).filter((other) => similarityKey(other.request) === similarityKey(request));
+  return similar.length > 1 && similar.every((other) => statusTextOf(other) === result);
 }
 
 /** Returns the repeatable requests to the suspects whose status alone shows the failure. */
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
   const failures = casesWithIds(view, explains).filter((testCase) => isFailedCase(testCase) && involvesSuspects(testCase, culprits));
-  // If a node accepted a request that it should have rejected, that success is the failure to show.
+  // The code `let-in` means that a node accepted a request that it should have rejected. That success is then the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
   // The evidence of a result lists the keys of its requests. The first request decided the result.
-  const decisive = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
+  const decisiveKeys = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
   const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
   const isAtSuspect = ({ request: { to } }: Exchange) =>
     addresses.length === 0 ? to.kind === 'node' : addresses.includes(destinationName(to));
   const statusShowsFailure = ({ exchange, control }: Candidate): boolean => {
     const { request, http } = exchange;
-    if (intrusions.length > 0) return decisive.has(request.key) && http?.status === 200;
-    if (control !== undefined) return decisive.has(request.key) || !isHealthy(view, exchange);
-    // Many reads are meant to be rejected. Without a healthy node to compare with, only these statuses are certain to be failures.
-    const minStatus = request.chat === undefined && request.bodyBytes === undefined ? 500 : 300;
-    return decisive.has(request.key) && (http === undefined || http.status >= minStatus);
+    if (intrusions.length > 0) return decisiveKeys.has(request.key) && http?.status === 200;
+    if (control !== undefined) return decisiveKeys.has(request.key) || !isHealthy(view, exchange);
+    // Many reads are meant to be rejected. Without a healthy node to compare with, a plain read has certainly failed only with a 5xx.
+    const isPlainRead = request.chat === undefined && request.bodyBytes === undefined;
+    const minStatus = isPlainRead ? 500 : 300;
+    return decisiveKeys.has(request.key) && (http === undefined || http.status >= minStatus);
   };
   return httpExchanges([...keys].flatMap((key) => view.seen.get(key) ?? []))
-    .filter((one) => isRepeatable(one) && isAtSuspect(one))
+    .filter((exchange) => isRepeatable(exchange) && isAtSuspect(exchange))
     .map((exchange) => ({ ...expectationOf(view, exchange), exchange }))
     .filter(statusShowsFailure);
 }
 
-/** Replaces the nonce in a chat's prompt. The original may be in the response cache by now, and differs between shards. */
+/** Replaces the nonce in a chat's prompt. The original prompt may be cached by now. It also differs between the shards of a split run. */
 function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
   if (request.chat === undefined || request.body === undefined) return request;
   const nonce = digest([record.started.seed, request.to], NONCE_LENGTH);
-  return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(/(?<=aisbf-check )[0-9a-f]{20}/, nonce)) };
+  return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(NONCE_IN_PROMPT, nonce)) };
 }
 
 /** Returns the command that sends this chat again, with a new nonce in its prompt. */
@@ -92,7 +100,9 @@ export const repeatChatCommand = (view: RunView, request: HttpRequest): string |
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
-  const isAlwaysMalformed = (one: JudgedCase): boolean => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of;
+  // `garbage` is the code for a malformed body.
+  const isAlwaysMalformed = (judged: JudgedCase): boolean =>
+    failedWith(judged, 'garbage') && judged.attempts?.failed === judged.attempts?.of;
   const testCase = casesWithIds(view, explains).find(isAlwaysMalformed);
   const exchange = testCase && decisiveExchange(view, testCase);
   if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
@@ -119,15 +129,16 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
     ({ exchange }) => Number(exchange.request.bearer.kind !== 'none'),
     ({ times, of }) => -times / of,
     ({ exchange }) => exchange.request.chat?.providers?.length ?? 0,
-  ]).find((one) => failsAgain(view, one, claim));
+  ]).find((candidate) => failsAgain(view, candidate, claim));
   if (best === undefined) return malformedRead(view, claim);
-  const { exchange, times, of } = best;
+  const { exchange, times: failures, of: attempts } = best;
+  const isIntermittent = failures < attempts;
   const command = curlCommandFor(withNewNonce(view, exchange.request), view.ctx.cluster, {
-    statusOnly: times < of,
+    statusOnly: isIntermittent,
     asThisTool: exchange.reading.isFromGateway,
   });
   if (command === undefined) return undefined;
-  const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * of) / times));
-  const commandOrLoop = times < of ? `for i in $(seq ${repeats}); do ${command}; done` : command;
+  const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * attempts) / failures));
+  const commandOrLoop = isIntermittent ? `for i in $(seq ${repeats}); do ${command}; done` : command;
   return `${commandOrLoop}${expectationComment(best)}`;
 }

@@ -13,10 +13,13 @@ import { commentOnFirstFailure } from './expectation.js';
 // Builds the shell commands that findings suggest to run next. The commands refer to secrets by variable or file, so they run as printed.
 // The cluster's `entry` is its load balancer.
 
-/** Returns the shell expression that reads a secret, for use inside double quotes. */
-const shellSecret = ({ name }: Secret): string => (/^[A-Za-z_]\w*$/.test(name) ? `$${name}` : `$(head -n 1 ${quoted(name)})`);
+/** Returns the shell expression that reads a secret, for use inside double quotes. The secret's name is a variable or the path of a file. */
+function shellSecret({ name }: Secret): string {
+  const isVariable = /^[A-Za-z_]\w*$/.test(name);
+  return isVariable ? `$${name}` : `$(head -n 1 ${quoted(name)})`;
+}
 
-export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find((one) => one.id === node)?.url ?? '';
+export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
 
 /** Returns a curl command for a path below the URL `base`, with the connection options that the cluster file declares for that URL. */
 function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: Secret | undefined): string {
@@ -29,7 +32,7 @@ function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: 
 
 /** Returns a shell comment with the result that this GET request had in the run. `address` is a node id or `balancer`. */
 function resultComment(view: RunView, address: string, path: string, token: Secret | undefined): string {
-  const id = view.ctx.cluster.identities.find((one) => one.token === token)?.id;
+  const id = view.ctx.cluster.identities.find((identity) => identity.token === token)?.id;
   const hasToken = ({ bearer }: HttpRequest) =>
     id === undefined ? bearer.kind === 'none' : bearer.kind === 'identity' && bearer.id === id;
   const isSameRequest = (request: HttpRequest): boolean =>
@@ -37,18 +40,18 @@ function resultComment(view: RunView, address: string, path: string, token: Secr
   return commentOnFirstFailure(view, isSameRequest);
 }
 
-const readNode = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
+const nodeGetCommand = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
   `${curl(view, urlOf(view, node), path, token)}${resultComment(view, node, path, token)}`;
 
 /** Returns the path and token for a health request. If the health endpoint needs a global token and none is declared, the public root is used. */
-function healthRead(view: RunView): readonly [path: string, token: Secret | undefined] {
+function healthPathAndToken(view: RunView): readonly [path: string, token: Secret | undefined] {
   const { health, root } = view.ctx.contract.endpoints;
   if (health.auth === 'open') return [health.path, undefined];
   const token = globalIdentities(view.ctx.cluster)[0]?.token;
   return [token === undefined ? root.path : health.path, token];
 }
 
-export const healthCommand = (view: RunView, node: string): string => readNode(view, node, ...healthRead(view));
+export const healthCommand = (view: RunView, node: string): string => nodeGetCommand(view, node, ...healthPathAndToken(view));
 
 /**
  * Returns a loop that requests the public root through the balancer.
@@ -94,7 +97,7 @@ export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpR
   return printingSize(curl(view, base, path, token));
 }
 
-/** Returns a command that requests one URL 4 times with its owner's token, and then without a token. */
+/** Returns a command that shows whether one caller's response reaches another caller. It requests a URL 4 times with the owner's token, then without a token. */
 export function misdeliveryCommand(view: RunView, owner: string | undefined, path: string): string {
   const { entry, identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => id === owner)?.token;
@@ -114,7 +117,7 @@ const printingSize = (command: string): string =>
 
 /** Returns a loop that prints status and size of 20 health responses, so that malformed ones stand out. */
 export const healthLoopCommand = (view: RunView, node: string): string =>
-  `for i in $(seq 20); do ${printingSize(curl(view, urlOf(view, node), ...healthRead(view)))}; done`;
+  `for i in $(seq 20); do ${printingSize(curl(view, urlOf(view, node), ...healthPathAndToken(view)))}; done`;
 
 /** Returns a loop that probes a node once a second for a minute. */
 export const nodeLoopCommand = (view: RunView, node: string): string =>
@@ -142,10 +145,10 @@ export function longResponseCommand(view: RunView, node: string): string {
 /** Returns the request with which the check `identities` tests whether a node accepts an identity. */
 export function identityProbeCommand(view: RunView, node: string, id: string): string {
   const { cluster, contract } = view.ctx;
-  const identity = cluster.identities.find((one) => one.id === id);
+  const identity = cluster.identities.find((declared) => declared.id === id);
   const isUser = identity?.kind === 'user' && identity.username !== undefined;
   const path = isUser ? contract.userProbe(identity.username ?? '').path : contract.endpoints[contract.tokenProbe].path;
-  return readNode(view, node, path, identity?.token);
+  return nodeGetCommand(view, node, path, identity?.token);
 }
 
 /** Returns a command that resolves the host name of a node. */
@@ -165,7 +168,7 @@ const toolCommand = ({ ctx: { cluster } }: RunView, ...words: readonly string[])
 /** Returns the `doctor` command, with the proxy option of this run. */
 export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
 
-/** Repeats the `--allow` option of this run. Without it, a new run could not show a failing completion. */
+/** Repeats the `--allow` option of this run. Without that option, a new run would send no chats. */
 const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
   cluster.allow.length === 0 ? [] : ['--allow', cluster.allow.join(',')];
 
@@ -182,7 +185,7 @@ export interface Selection {
 
 /** Returns the `diagnose` command for a selection, with the permissions of this run. */
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
-  const narrowed = [
+  const filterOptions = [
     ...(checks === undefined ? [] : ['--check', checks.join(',')]),
     ...(identity === undefined ? [] : ['--identity', quoted(identity)]),
     ...(spec === undefined ? [] : ['--spec', quoted(spec)]),
@@ -190,10 +193,10 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
   return toolCommand(
     view,
     'diagnose',
-    ...narrowed,
+    ...filterOptions,
     ...allowOption(view),
     ...proxyOption(view.ctx.cluster),
-    ...(narrowed.length === 0 ? [] : ['--all']),
+    ...(filterOptions.length === 0 ? [] : ['--all']),
   );
 }
 

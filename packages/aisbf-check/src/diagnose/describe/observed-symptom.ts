@@ -32,8 +32,8 @@ function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: r
 }
 
 /**
- * Returns the symptom of a proposed finding, or null if the run contradicts that symptom.
- * Only "every other request fails" is verified: the run must have both failures and successes.
+ * Returns the symptom of a proposed finding, or null if the run contradicts that symptom. Only the symptom "every other request fails" is
+ * verified. The run contradicts it if all requests failed, or if the responses were only slow.
  */
 export function observedSymptom(view: RunView, { finding: { symptom, culprits: suspects }, explains }: Claim): Symptom | null {
   const failures = casesWithIds(view, explains).filter(isFailedCase);

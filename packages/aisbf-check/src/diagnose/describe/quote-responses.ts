@@ -15,12 +15,12 @@ export function quoteResponses(exchanges: readonly ExchangeWithResponse[]): stri
   const response = mostFrequentResponse(exchanges);
   if (response === undefined) return '';
   const { count, status, body, quotation, server } = response;
-  const others = exchanges.length - count;
+  const otherCount = exchanges.length - count;
   return [
     `${count} x HTTP ${status}`,
     body === 'text' ? `"${quotation}"` : WITHOUT_TEXT[body],
     ...(server === undefined ? [] : [`(server: ${server})`]),
-    ...(others === 0 ? [] : [`and ${plural(others, 'other')}`]),
+    ...(otherCount === 0 ? [] : [`and ${plural(otherCount, 'other')}`]),
   ].join(' ');
 }
 

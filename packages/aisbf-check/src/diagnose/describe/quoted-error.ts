@@ -14,10 +14,11 @@ import { quoteResponses } from './quote-responses.js';
 // Adds a quoted error message, and advice that fits it, to a claim (a proposed finding).
 
 /**
- * Returns the error responses of the failed test cases that support a claim. A provider that fails its first direct chats has all its test
- * cases skipped, so the errors of those chats are the fallback.
+ * Returns the error responses of the failed test cases that support a claim. There may be none, because the run skips the test cases of a
+ * provider whose first chats fail. The errors of those first chats are then returned instead.
  */
 function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly ExchangeWithResponse[] {
+  // `restsOn` and `explains` both list ids of test cases: the evidence of the claim, and the failures that it explains.
   const errorsOfCases = errorResponsesOf(view, casesWithIds(view, restsOn ?? explains).filter(isFailedCase));
   if (errorsOfCases.length > 0) return errorsOfCases;
   const suspected = (kind: FactorName): readonly string[] =>
@@ -30,16 +31,19 @@ function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonl
 
 /** Returns the name if all defined names are the same, and undefined otherwise. */
 function commonName(names: readonly (string | undefined)[]): string | undefined {
-  const [first, ...others] = unique(names.filter((name) => name !== undefined));
-  return others.length === 0 ? first : undefined;
+  const [first, ...differentNames] = unique(names.filter((name) => name !== undefined));
+  return differentNames.length === 0 ? first : undefined;
 }
 
-/** True if the nodes only relay a status that a provider returned. A proxy error never counts: the nodes' own outbound proxy returns it. */
-const areRelayed = (id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): boolean =>
-  id !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
+/**
+ * True if the nodes only relay a provider's error, which shows in an HTTP status quoted in the error text. In a proxy error, the quoted
+ * status comes from the nodes' own outbound proxy instead.
+ */
+const areRelayed = (errorClass: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): boolean =>
+  errorClass !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
 /** Names who called whom, and who wrote the error message, for use in the advice. */
-function partiesOf(id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): Parties {
+function partiesOf(errorClass: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
   const provider = commonName(errors.map(({ request }) => request.factors.provider));
   const target = 'the host in the error';
@@ -48,7 +52,7 @@ function partiesOf(id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]
   switch (mainAuthor) {
     case 'provider': {
       const name = provider === undefined ? 'a provider' : `provider ${provider}`;
-      return { caller: node, target: `the endpoint of ${name}`, reporter: areRelayed(id, errors) ? name : node };
+      return { caller: node, target: `the endpoint of ${name}`, reporter: areRelayed(errorClass, errors) ? name : node };
     }
     case 'store':
       return { caller: node, target, reporter: 'MySQL or Redis' };
@@ -64,28 +68,28 @@ function partiesOf(id: QuotedErrorClass, errors: readonly ExchangeWithResponse[]
 /** Moves the facts that quote the error to the front, or adds such a fact. Reports show only the first few facts. */
 function withQuotationFirst(facts: readonly string[], errors: readonly ExchangeWithResponse[]): readonly string[] {
   const quotation = mostFrequentResponse(errors)?.quotation ?? '';
-  const [quoting, others] = partition(facts, (line) => line.includes(quotation));
-  return [...(quoting.length > 0 ? quoting : [`responses: ${quoteResponses(errors)}`]), ...others];
+  const [quotingFacts, otherFacts] = partition(facts, (line) => line.includes(quotation));
+  return [...(quotingFacts.length > 0 ? quotingFacts : [`responses: ${quoteResponses(errors)}`]), ...otherFacts];
 }
 
 /**
- * Quotes an error response in a finding that proves no cause by itself. The most common class of the errors, such as DNS or TLS, then
- * chooses the finding's first troubleshooting step (`firstCheck`).
+ * Adds a quoted error response to a finding whose definition asks for that. The most common class of the errors, such as DNS or TLS, then
+ * chooses the finding's likely causes and its first troubleshooting step (`firstCheck`).
  */
 export function withQuotedError(view: RunView, claim: Claim): Claim {
   if (definitionOf(claim.finding.id).followsQuotedError !== true) return claim;
   const allErrors = errorsOf(view, claim);
   const prevailing = majorityErrorClass(allErrors);
   if (prevailing === undefined) return claim;
-  const { id, errors } = prevailing;
-  const { firstCheck, likely, isInfrastructure } = ERROR_ADVICE[id];
-  const parties = partiesOf(id, errors);
+  const { id: errorClass, errors } = prevailing;
+  const { firstCheck, likely, isInfrastructure } = ERROR_ADVICE[errorClass];
+  const parties = partiesOf(errorClass, errors);
   return {
     ...claim,
     finding: {
       ...omit(claim.finding, ['likely']),
       ...(likely && { likely: likely(parties) }),
-      ...(isInfrastructure && !areRelayed(id, errors) && { fix: 'infrastructure' }),
+      ...(isInfrastructure && !areRelayed(errorClass, errors) && { fix: 'infrastructure' }),
       facts: withQuotationFirst(claim.finding.facts, allErrors),
       firstCheck: firstCheck(parties),
     },
