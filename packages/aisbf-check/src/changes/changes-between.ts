@@ -1,8 +1,6 @@
 /**
  * Compares the states of a cluster in 2 runs and describes each change in a sentence, such as `node-1 runs 0.99.92 (was 0.99.87)`.
- * A state consists of facts: the values of one topic (such as the release) on one component. A component (`Suspect`) has a kind (`factor`)
- * and an id (`level`), such as `node` and `node-1`. In a difference, `says` is the sentence without its subject, `item` is an optional
- * ending, and `touches` lists other affected components.
+ * A state consists of facts. A fact holds the values of one topic (such as the release) on one component (such as a node).
  */
 
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
@@ -12,16 +10,17 @@ import type { ClusterState, Fact } from './state.js';
 import { type Difference, routeComponent } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** The names of components in sentences, by {@link keyOf}. */
+/** Sentences use these names for the components with these keys. */
 const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL', 'store redis': 'Redis', 'entry balancer': 'the balancer' };
 
-const keyOf = ({ factor, level }: Suspect): string => `${factor} ${level}`;
+/** Returns a key for a component (the type `Suspect`), such as `node node-1`. */
+const keyOf = ({ factor: kind, level: id }: Suspect): string => `${kind} ${id}`;
 
-/** Names the components as the subject of a sentence. It is always singular, so that the same verb fits any number of nodes. */
+const isNode = ({ factor: kind }: Suspect): boolean => kind === 'node';
+
+/** Names the components as the subject of a sentence. The subject is always singular, so that the same verb fits any number of nodes. */
 function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): string {
-  const names = components.map((component) =>
-    component.factor === 'node' ? component.level : (PROPER_NAMES[keyOf(component)] ?? keyOf(component)),
-  );
+  const names = components.map((component) => (isNode(component) ? component.level : (PROPER_NAMES[keyOf(component)] ?? keyOf(component))));
   if (names.length === 1) return joinFirstNames(names);
   return isEqual(names.toSorted(), nodes.toSorted()) ? 'every node' : `each of ${joinFirstNames(names)}`;
 }
@@ -41,11 +40,12 @@ interface DatedDifference extends Difference, Pick<ClusterChange, 'topic' | 'sin
 function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): readonly DatedDifference[] {
   const differences = differencesOf(was, now);
   if (differences.length === 0) return [];
+  // `says` is the text of a difference, such as `now has rotation`, and `item` is its optional ending, such as `support`.
   const idOf = ({ component, says, item }: Difference): string => JSON.stringify([component, says, item]);
   const runs = between.map((fact) => {
     const changesSoFar = new Set(differencesOf(was, fact).map(idOf));
-    // A difference in a measurement, such as latency, has a new text in each run, so its id never recurs.
-    // A run therefore also counts as changed if it does not differ from the latest state.
+    // The text of a measured difference, such as a latency, varies from run to run, so its id cannot be found in `changesSoFar`.
+    // A run therefore also counts as changed if its values match those of the latest run.
     const matchesLatest = differencesOf(fact, now).length === 0;
     return { at: fact.at, changesSoFar, matchesLatest };
   });
@@ -58,7 +58,7 @@ function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): reado
   });
 }
 
-/** Merges the differences that have the same topic, period and text, and the same key from `keyIn`. */
+/** Merges the differences that agree in topic, period, text and the extra key that `keyIn` returns. */
 function mergeDifferences<T>(
   all: readonly DatedDifference[],
   keyIn: (difference: DatedDifference) => readonly string[],
@@ -68,15 +68,19 @@ function mergeDifferences<T>(
   return Object.values(groups).flatMap((group) => (group[0] === undefined ? [] : [merge(group[0], group)]));
 }
 
+/** Returns the other components that the differences affect (`touches`), without duplicates. */
 const affectedComponents = (group: readonly DatedDifference[]): readonly Suspect[] =>
   uniqBy(
     group.flatMap(({ touches = [] }) => touches),
     keyOf,
   );
 
-/** Translates the id of a rotation or provider, as topics use it, into the ids of the declared routes that call it, as findings use them. */
-const toDeclaredRoutes = (touched: Suspect, { routes }: ClusterState): readonly Suspect[] =>
-  touched.factor === 'route' ? routes.filter(({ calls }) => calls === touched.level).map(({ id }) => routeComponent(id)) : [touched];
+/** Replaces a route with the routes of the cluster file that call it. Topics use the ids of AISBF, but findings use those of the cluster file. */
+function toDeclaredRoutes(component: Suspect, { routes }: ClusterState): readonly Suspect[] {
+  const { factor: kind, level: aisbfId } = component;
+  if (kind !== 'route') return [component];
+  return routes.filter(({ calls }) => calls === aisbfId).map(({ id }) => routeComponent(id));
+}
 
 /**
  * Lists what changed in a cluster between 2 runs, newest first. A fact that only one of the runs saw is not a change.
@@ -108,7 +112,7 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
   // Joins the nodes that have the same sentence. Components of other kinds stay separate.
   return mergeDifferences(
     sentences,
-    ({ component }) => (component.factor === 'node' ? [] : [keyOf(component)]),
+    ({ component }) => (isNode(component) ? [] : [keyOf(component)]),
     ({ topic, says, since, seen }, group) => {
       const components = group.map(({ component }) => component);
       const touches = affectedComponents(group).flatMap((touched) => toDeclaredRoutes(touched, after));
@@ -120,4 +124,7 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
 
 /** Returns true if a change concerns one of these suspects (components that a finding names as its cause). */
 export const touchesAny = ({ components, touches }: ClusterChange, suspects: readonly Suspect[]): boolean =>
-  suspects.some((suspect) => suspect.factor === 'everything' || [...components, ...touches].some((one) => keyOf(one) === keyOf(suspect)));
+  suspects.some((suspect) => {
+    const isWholeCluster = suspect.factor === 'everything';
+    return isWholeCluster || [...components, ...touches].some((component) => keyOf(component) === keyOf(suspect));
+  });

@@ -1,7 +1,4 @@
-/**
- * Extracts responses from a run record for the readers in `topics/`, which detect changes between runs. A probe is a request that the run
- * planned. Its `Observation` holds the request (`question`) and the outcome. A `Suspect` is a component of the cluster, such as a node.
- */
+/** Extracts responses from the record of a run. The code in `topics/` uses them to detect changes between runs. */
 
 import type { EndpointId } from '../contracts/contract.js';
 import { httpExchanges } from '../contracts/exchange.js';
@@ -13,7 +10,7 @@ import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { BALANCER, MYSQL, nodeComponent, REDIS } from './topic.js';
 
-/** Returns the component that a probe is sent to. Returns undefined for a node of another environment (`neighbour`) and for multi-step probes. */
+/** Returns the component (`Suspect`) that a request is sent to. Returns undefined for multi-step requests and for nodes of other environments. */
 export function targetOf(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return MYSQL;
   if (request.kind === 'redis') return REDIS;
@@ -21,13 +18,13 @@ export function targetOf(request: ProbeRequest): Suspect | undefined {
   return request.to.kind === 'node' ? nodeComponent(request.to.id) : BALANCER;
 }
 
-/** Returns true for this tool's background monitor of Redis. It has a result even if Redis does not respond. */
-export const isRedisMonitor = ({ question }: Observation): boolean =>
-  question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
+/** True for a request of this tool's background monitor of Redis. Such a request has a result even if Redis does not respond. */
+export const isRedisMonitor = ({ question: request }: Observation): boolean =>
+  request.kind === 'redis' && ['watch', 'watched'].includes(request.op.name);
 
 export const exchangesOf = memoizePerObject((view: RunView) => httpExchanges(view.record.observations));
 
-/** Groups the probes that were sent by the component that `componentOf` assigns to each. */
+/** Groups the probes (requests with their outcomes) by component. Skipped probes are left out. */
 export function groupProbesByComponent(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();
   for (const probe of view.record.observations) {
@@ -59,7 +56,7 @@ export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefin
 /** Returns the rows of an inventory query, such as that for users. Returns undefined if it was not run, or if it reached its LIMIT. */
 export function inventoryRowsOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
   const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
-  const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));
+  const rows = rowsOf(record.observations.find(({ question: request }) => request.kind === 'sql' && request.sql === sql));
   const mayBeTruncated = sql?.endsWith(`LIMIT ${rows?.length}`);
   return mayBeTruncated ? undefined : rows;
 }

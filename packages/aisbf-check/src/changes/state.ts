@@ -5,9 +5,11 @@ import { withoutDigests } from '../model/redacted.js';
 import type { Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** The values that a run saw on one component (a `Sighting`), with their topic, such as `release`, and the start time of the run (`at`). */
+/** The values that a run saw on one component, such as the release of a node. */
 export interface Fact extends Sighting {
+  /** The property that the values describe, such as `release`. */
   readonly topic: string;
+  /** The start time of the run. */
   readonly at: string;
 }
 
@@ -20,7 +22,7 @@ export interface ClusterState {
   readonly routes: readonly { readonly id: string; readonly calls: string }[];
 }
 
-/** Removes the digests of redacted secrets. Each run hashes with its own key, so they would always look like a change. */
+/** Removes the hashes that stand in for redacted secrets. The hashes differ in each run, so they would always look like a change. */
 export function withoutSecretDigests({ component, name, values }: Sighting): Sighting {
   const renamed = mapKeys(values, (_, key) => withoutDigests(String(key)));
   return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
@@ -30,16 +32,18 @@ export function withoutSecretDigests({ component, name, values }: Sighting): Sig
 export function stateOf(view: RunView): ClusterState {
   const { cluster, contract } = view.ctx;
   const { at } = view.record.started;
-  // An exported record has no addresses. Its names and values are placeholders, which would all look like changes.
+  // A record that was exported for sharing has no addresses. Its names and values are placeholders, which would all look like changes.
   const topics = addressesOf(cluster).length === 0 ? [] : allTopics;
-  // A run that probed from several machines has one view for each of them.
+  // A run that probed from several machines (`vantages`) has one view for each machine.
   const views = view.vantages ?? [view];
-  const all = views.flatMap((machineView) =>
+  const allFacts = views.flatMap((machineView) =>
     topics.flatMap((topic) =>
       topic.read(machineView).map((sighting): Fact => ({ ...withoutSecretDigests(sighting), topic: topic.id, at })),
     ),
   );
-  const groups = groupBy(all, ({ topic, component: { factor: kind, level: id }, name = '' }) => JSON.stringify([topic, kind, id, name]));
+  const groups = groupBy(allFacts, ({ topic, component: { factor: kind, level: id }, name = '' }) =>
+    JSON.stringify([topic, kind, id, name]),
+  );
   // A fact that varies within one run (by worker or probing machine) is dropped, because it has no single value to compare.
   const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) => {
     const isSteady = first !== undefined && others.every(({ values }) => isEqual(values, first.values));

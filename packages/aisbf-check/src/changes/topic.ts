@@ -1,7 +1,4 @@
-/**
- * Types and helpers for detecting what changed in a cluster between 2 runs. A topic is one property that can change, such as the release.
- * A component (`Suspect`) is a part of the cluster, given by its kind (`factor`) and its id (`level`), such as `node` and `node-1`.
- */
+/** Types and helpers for detecting what changed in a cluster between 2 runs. */
 
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
@@ -9,8 +6,9 @@ import type { Suspect } from '../model/finding.js';
 /** Named values, all as text so that they can be stored and compared. */
 export type Values = Readonly<Record<string, string>>;
 
-/** The values that a run saw on one component (a node, store, provider, ...). There is no sighting for anything that the run did not read. */
+/** The values that a run saw on one component. There is no sighting for anything that the run did not read. */
 export interface Sighting {
+  /** A part of the cluster, such as a node. The type is called `Suspect`, because findings use it to name a cause. */
   readonly component: Suspect;
   /** Distinguishes several sightings of one topic and component, such as by the name of a provider or variable. */
   readonly name?: string;
@@ -25,7 +23,7 @@ export interface Difference {
   readonly item?: string;
   /** The subject of the sentence. The default is the component of the sighting. */
   readonly component?: Suspect;
-  /** Other components that the change affects. A finding that blames one of them mentions the change. */
+  /** Other components that the change affects. A finding about one of these components mentions the change. */
   readonly touches?: readonly Suspect[];
 }
 
@@ -39,8 +37,8 @@ export interface Topic {
 }
 
 const componentOfKind =
-  (factor: Suspect['factor']) =>
-  (level: string): Suspect => ({ factor, level });
+  (kind: Suspect['factor']) =>
+  (id: string): Suspect => ({ factor: kind, level: id });
 
 export const nodeComponent = componentOfKind('node');
 export const providerComponent = componentOfKind('provider');

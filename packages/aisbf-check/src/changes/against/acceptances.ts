@@ -8,12 +8,12 @@ import type { DifferenceKey } from '../../model/configuration-snapshot.js';
 
 const KEY_FIELDS = ['topic', 'name', 'field', 'from', 'to'] as const;
 
-/** Identifies a difference between 2 clusters by its subject and both values, so that accepting it does not accept a later change too. */
+/** Identifies a difference between 2 clusters. The id includes both values (`from` and `to`), so a later change needs a new acceptance. */
 export const differenceId = (key: DifferenceKey): string => JSON.stringify(KEY_FIELDS.map((field) => key[field] ?? null));
 
 /**
- * Matches what would not survive being printed and pasted: anything but printable ASCII, and the first `#` of `##[` (a CI log command).
- * Reports remove control characters and break up `##[`, and editors replace typographic quotes. A Unicode escape is left alone.
+ * Matches the characters that would be changed on the way from a report into the cluster file, unless they are escaped. Reports remove
+ * control characters and break up `##[` (a CI log command). Editors replace typographic quotes.
  */
 const NEEDS_ESCAPE = /[^\x20-\x7e]|#(?=#\[)/g;
 

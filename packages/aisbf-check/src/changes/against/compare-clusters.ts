@@ -1,7 +1,4 @@
-/**
- * Compares the configuration of the cluster under test (the candidate) with that of another cluster (the reference), for `gate --against`.
- * A topic is one kind of configuration, such as providers. A gap is something that could not be compared.
- */
+/** Compares the configuration of the cluster under test (the candidate) with that of another cluster (the reference), for `gate --against`. */
 
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
@@ -19,13 +16,14 @@ const labelsOf = ({ candidate, reference }: ComparedClusters): ClusterLabels =>
     ? { candidate: 'the candidate', reference: 'the reference' }
     : { candidate: candidate.cluster, reference: reference.cluster };
 
-/** Compares one topic, such as providers. If a cluster's full listing could not be read, only the names of the items are compared. */
+/** Compares one topic (a kind of configuration, such as providers). Without a full listing from each cluster, only names are compared. */
 function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: ClusterLabels) {
   // A snapshot holds full listings under `topics`, and listings of names only under `names`.
   const bothHave = (detail: 'topics' | 'names'): boolean =>
     [clusters.reference, clusters.candidate].every((cluster) => cluster[detail][topic]);
   const detail = bothHave('topics') ? 'topics' : 'names';
   const [reference, candidate] = [clusters.reference[detail][topic], clusters.candidate[detail][topic]];
+  // A gap is something that could not be compared.
   const gaps = comparisonGapsOf(topic, clusters, labels);
   const isByName = detail === 'names' && bothHave('names');
   return {
@@ -41,6 +39,7 @@ function withStatus(
   clusters: ComparedClusters,
   acceptances: ReadonlyMap<string, AcceptedDifference>,
 ): ConfigurationDifference {
+  // `isInconsistent` is internal, so it is left out of the result.
   const { isInconsistent: _, ...difference } = found;
   const accepted = acceptances.get(differenceId(found));
   if (accepted !== undefined) return { ...difference, status: 'accepted', reason: accepted.reason };
@@ -75,12 +74,12 @@ export function compareClusters(clusters: ComparedClusters, cluster: Cluster): C
   };
 }
 
-/** True if both clusters were read where this accepted difference would occur. Only then can the acceptance be reported as unused. */
+/** True if the item of this accepted difference was read in both clusters. Otherwise the acceptance must not be reported as unused. */
 function wasCompared({ topic, name }: AcceptedDifference, { candidate, reference }: ComparedClusters): boolean {
   return [candidate, reference].every(({ topics }) => {
     const listing = topics[topic];
     if (listing === undefined) return false;
-    // Only some items of a partial topic are read, so the named item must be among them.
+    // For some topics, such as users, the listing is incomplete (`isPartial`) and may lack the item.
     return !TOPIC_RULES[topic].isPartial || listing.items.some((item) => item.name === name);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the differences between 2 clusters in one topic (a kind of configuration, such as rotations). A topic consists of named items with
- * fields. Each item is read from one or more sources: the nodes, or MySQL. `from` is the reference's value, and `to` the candidate's.
+ * Finds the differences between the cluster under test (the candidate) and another cluster (the reference) in one topic, such as rotations.
+ * For example, the item `support` (a rotation) has one field for each member, and the value of that field is the member's weight.
  */
 
 import { uniq } from 'es-toolkit';
@@ -11,26 +11,29 @@ import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
-/** A setting that differs between the cluster under test (the candidate) and the cluster that it is compared with (the reference). */
+/** A setting that differs. `from` is its value in the reference, and `to` its value in the candidate. */
 export interface FoundDifference extends DifferenceKey {
   readonly text: string;
-  /** True if the nodes of one cluster disagree on it. */
+  /** True if the nodes within one cluster have different values for the setting. */
   readonly isInconsistent: boolean;
 }
 
-/** These words stand in for a value if a setting has none but exists, or does not exist. */
+/** Stands in for the value of a setting that exists but is empty. */
 const PRESENT = 'present';
+/** Stands in for the value of a setting that does not exist. */
 const ABSENT = 'absent';
 const MAX_SUMMARY_LENGTH = 200;
 /** An item or field has the empty name if it is the only one, such as the release of a node. */
 const UNNAMED = '';
 
-/** Maps each value that one cluster has for a setting to its sources (nodes, or MySQL). Sources that lack the setting are under undefined. */
+/** Maps each value of a setting in one cluster to the sources (nodes, or MySQL) that reported it. The key is undefined for a missing setting. */
 type Variants = ReadonlyMap<string | undefined, readonly string[]>;
 
-/** One cluster's items of one name, and the sources that lack that name. */
+/** All that one cluster reported under one item name. */
 interface ItemInCluster {
+  /** Holds several items if the sources disagree. */
   readonly items: readonly ConfigurationItem[];
+  /** The sources that do not have the item. */
   readonly lacking: readonly string[];
 }
 
@@ -40,8 +43,8 @@ function itemLookupFor({ items, sources }: TopicReading): (name: string) => Item
   for (const item of items) byName.set(item.name, [...(byName.get(item.name) ?? []), item]);
   return (name) => {
     const named = byName.get(name) ?? [];
-    const having = new Set(named.flatMap((item) => item.sources));
-    return { items: named, lacking: sources.filter((source) => !having.has(source)) };
+    const sourcesWithItem = new Set(named.flatMap((item) => item.sources));
+    return { items: named, lacking: sources.filter((source) => !sourcesWithItem.has(source)) };
   };
 }
 
@@ -54,7 +57,7 @@ function variantsOf({ items, lacking }: ItemInCluster, valueIn: (item: Configura
   return variants;
 }
 
-/** Summarizes all fields of an item in one value, so that accepting a new rotation accepts only these members and weights. */
+/** Summarizes all fields of an item in one value. A user who accepts a new rotation thus accepts only its current members and weights. */
 function summaryOf({ values }: ConfigurationItem): string {
   const fields = Object.entries(values).map(([field, value]) => (value === '' ? field : `${field}=${value}`));
   const summary = fields.toSorted().join(', ') || PRESENT;
@@ -67,7 +70,7 @@ const fieldValue =
   ({ values }: ConfigurationItem): string | undefined =>
     Object.hasOwn(values, field) ? values[field] || PRESENT : undefined;
 
-/** Returns one cluster's value as `from` or `to`, such as `1 or 2` if its nodes disagree. Node ids are left out: they change with each deployment. */
+/** Joins one cluster's values into one text, such as `1 or 2` if its nodes disagree. Node ids are left out: they change with each deployment. */
 function combinedValue(variants: Variants): string | undefined {
   const values = [...variants.keys()];
   if (values.length === 1) return values[0];
@@ -85,7 +88,7 @@ function subjectOf({ topic, name, field }: DifferenceKey): string {
   return field === undefined ? joinWords(itemNoun, name) : joinWords(fieldNoun, field, 'in', itemNoun, name);
 }
 
-/** Describes a difference from its key alone, which is enough if the nodes of each cluster agree. */
+/** Describes a difference without naming nodes. Use it if the nodes within each cluster agree. */
 export function differenceText(key: DifferenceKey, labels: ClusterLabels): string {
   const { from, to, field, topic } = key;
   const shown = (value: string): string => joinWords(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
@@ -108,7 +111,7 @@ function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: V
 
 function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): readonly FoundDifference[] {
   const [from, to] = [combinedValue(reference), combinedValue(candidate)];
-  // Disagreement within a cluster is always reported, even if both clusters have the same set of values: their shares may differ.
+  // Disagreement within a cluster is always reported. Both clusters may have `1 or 2`, but with different numbers of nodes for each value.
   const isInconsistent = reference.size > 1 || candidate.size > 1;
   if (from === to && !isInconsistent) return [];
   const key = { ...subject, ...omitUndefined({ from, to }) };
@@ -153,7 +156,7 @@ export function differencesIn(
     .flatMap((name) => {
       const [referenceSide, candidateSide] = [inReference(name), inCandidate(name)];
       const isMissingInOneCluster = referenceSide.items.length === 0 || candidateSide.items.length === 0;
-      // Only some items of a partial topic are read, so a missing item proves nothing.
+      // For some topics, such as users, the listing is incomplete (`isPartial`), so a missing item proves nothing.
       if (TOPIC_RULES[topic].isPartial && isMissingInOneCluster) return [];
       return itemDifferences(name === UNNAMED ? { topic } : { topic, name }, referenceSide, candidateSide, labels);
     });

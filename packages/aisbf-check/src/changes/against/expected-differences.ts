@@ -24,7 +24,7 @@ function isColumnOfNewerRelease({ from, to }: FoundDifference, { candidate, refe
   return to === undefined && runsNewerRelease(reference, candidate);
 }
 
-/** True if only the newer candidate lists models of a provider that the reference has configured too. Older releases cannot load some providers. */
+/** True if the reference has the provider but lists none of its models, and the candidate is newer. Older releases cannot load some providers. */
 function isRepairedProvider({ name, field, from }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const isConfigured = reference.names.providers?.items.some((provider) => provider.name === name) === true;
   const onlyCandidateListsModels = field === undefined && from === undefined;
@@ -39,8 +39,8 @@ const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
   });
 
 /**
- * Two clusters on one machine need different ports for all of their local providers, so a different port is expected. It counts as a real change
- * if the clusters have a port in common, or if the provider now shares its port with a different set of providers.
+ * True if a local provider has only moved to another port. That is expected, because 2 clusters on one machine need separate ports.
+ * The move is a real change if the clusters have any port in common, or if the provider now shares its port with different providers.
  */
 function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const [before, after] = [loopbackEndpoint(from), loopbackEndpoint(to)];
@@ -49,13 +49,14 @@ function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, {
   const [inReference, inCandidate] = [loopbackProviders(reference), loopbackProviders(candidate)];
   const haveCommonPort = inReference.some(({ port }) => inCandidate.some((provider) => provider.port === port));
   if (haveCommonPort) return false;
-  const otherProvidersInBoth = intersection(
+  const namesInBothClusters = intersection(
     inReference.map((provider) => provider.name),
     inCandidate.map((provider) => provider.name),
-  ).filter((other) => other !== name);
-  const providersAt = (providers: typeof inReference, port: string): readonly string[] =>
-    otherProvidersInBoth.filter((other) => providers.some((provider) => provider.name === other && provider.port === port));
-  return isEqual(providersAt(inReference, before.port), providersAt(inCandidate, after.port));
+  );
+  const otherNames = namesInBothClusters.filter((other) => other !== name);
+  const otherNamesOnPort = (providers: typeof inReference, port: string): readonly string[] =>
+    otherNames.filter((other) => providers.some((provider) => provider.name === other && provider.port === port));
+  return isEqual(otherNamesOnPort(inReference, before.port), otherNamesOnPort(inCandidate, after.port));
 }
 
 /** Returns the reason why a difference is expected, or undefined if the user must accept it. */

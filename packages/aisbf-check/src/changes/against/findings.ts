@@ -13,11 +13,12 @@ const NO_TEST_CASES = { failed: 0, of: 0 };
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
   const fileArgument = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
-  // The cause is known for certain (`attributed`), so there are no suspected components (`culprits`) or other explanations (`rivals`).
+  // The cause of these findings is certain (`attributed`). So they list no suspected components (`culprits`) or other explanations (`rivals`).
   const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
     ...describeFinding(named, []),
     culprits: [],
     about,
+    // Other findings count the test cases `inside` and `outside` of the affected part of the cluster.
     evidence: { inside: NO_TEST_CASES, outside: NO_TEST_CASES, facts },
     next: `aisbf-check gate${fileArgument} --against ${shellQuote(source)}`,
     checks: [],
@@ -25,7 +26,7 @@ export function comparisonFindings(comparison: Comparison, { cluster, compared }
     rivals: [],
     waived: null,
   });
-  const environments = `the environment of ${candidate} is ${cluster.environment}, and that of ${reference} is ${compared?.reference.environment}`;
+  const environmentsText = `the environment of ${candidate} is ${cluster.environment}, and that of ${reference} is ${compared?.reference.environment}`;
   const sharedStoreFindings = shared
     .filter(({ isAllowed }) => !isAllowed)
     .map(({ store, text }) => {
@@ -33,15 +34,17 @@ export function comparisonFindings(comparison: Comparison, { cluster, compared }
         store === 'mysql'
           ? { id: 'environments-share-store', variant: undefined, values: { candidate, reference, store: 'database' } }
           : { id: 'environments-share-store', variant: 'prefixes', values: { candidate, reference } };
-      return findingOf(named, store, [text, environments]);
+      return findingOf(named, store, [text, environmentsText]);
     });
   const differences = unacceptedDifferences(comparison).map(({ text }) => text);
-  const settings = differences.length === 1 ? '1 setting' : `${differences.length} settings`;
+  const settingCountText = differences.length === 1 ? '1 setting' : `${differences.length} settings`;
   const warnings = gapLines(notCompared.filter(({ effect }) => effect === 'warning'));
   const isInconclusive = notCompared.some(({ effect }) => effect === 'inconclusive');
   const findings = [...sharedStoreFindings];
   if (differences.length > 0)
-    findings.push(findingOf({ id: 'configuration-differs', values: { candidate, reference, settings } }, reference, differences));
+    findings.push(
+      findingOf({ id: 'configuration-differs', values: { candidate, reference, settings: settingCountText } }, reference, differences),
+    );
   if (warnings.length > 0 && !isInconclusive)
     findings.push(findingOf({ id: 'comparison-incomplete', values: { reference } }, reference, warnings));
   return findings;

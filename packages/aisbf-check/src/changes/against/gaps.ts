@@ -18,20 +18,21 @@ interface LabelledCluster {
   readonly isRecord?: boolean;
 }
 
-/** The wording for each cluster file setting that a topic may need. */
-const DECLARATIONS = { global: 'global identity', mysql: 'mysql' } as const;
+/** Messages use these words for the settings that a cluster file may lack. */
+const SETTING_NAMES = { global: 'global identity', mysql: 'mysql' } as const;
 
 /** True if some node returned any listing at all. */
 const hasResponse = ({ topics, names }: ConfigurationSnapshot): boolean =>
   [...Object.values(names), topics.models, topics.release].some((reading) => reading !== undefined);
 
 /** Explains why a topic, such as providers, could not be read from a cluster, and decides how that affects the gate. */
-function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
+function explainUnreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
   const { needs, isRequired } = TOPIC_RULES[topic];
   const wasReadInOtherCluster = other.topics[topic] !== undefined;
+  // An optional topic causes a warning only if the other cluster has something to compare.
   const optionalEffect = wasReadInOtherCluster ? 'warning' : 'none';
   if (needs !== undefined && !snapshot.declares.includes(needs))
-    return { reason: `the cluster file of ${label} has no ${DECLARATIONS[needs]}`, effect: optionalEffect };
+    return { reason: `the cluster file of ${label} has no ${SETTING_NAMES[needs]}`, effect: optionalEffect };
   const effect = isRequired ? 'inconclusive' : optionalEffect;
   if (isRecord) return { reason: `the record of ${label} lacks the responses`, effect };
   if (needs === 'mysql') return { reason: `could not be read from the database of ${label}`, effect };
@@ -42,9 +43,9 @@ function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }:
 function gapsOfCluster(topic: ComparedTopic, cluster: LabelledCluster): readonly ComparisonGap[] {
   const { snapshot, label, other } = cluster;
   const [listing, otherListing] = [snapshot.topics[topic], other.topics[topic]];
-  if (listing === undefined) return [{ topic, ...unreadTopic(topic, cluster) }];
+  if (listing === undefined) return [{ topic, ...explainUnreadTopic(topic, cluster) }];
   if (otherListing === undefined) return [];
-  // Only some items of a partial topic are read. An item that was read in one cluster only cannot be compared.
+  // For some topics, such as users, the listing is incomplete (`isPartial`). An item that was read in only one cluster cannot be compared.
   if (TOPIC_RULES[topic].isPartial) {
     const unmatched = difference(itemNames(listing), itemNames(otherListing));
     return unmatched.length === 0 ? [] : [{ topic, reason: `read only in ${label}: ${joinFirstNames(unmatched)}`, effect: 'none' }];

@@ -1,8 +1,4 @@
-/**
- * Reads the topics that `gate --against` compares (providers, rotations, users, ...) from the responses of a run.
- * It reuses the readers of the `changes` command where they exist. A sighting holds the values that a run saw on one component,
- * such as a node. `component.level` is the id of that component.
- */
+/** Reads the topics that `gate --against` compares (providers, rotations, users, ...) from the responses of a run. */
 
 import { mapKeys, omit } from 'es-toolkit';
 import type { EndpointId } from '../../contracts/contract.js';
@@ -15,34 +11,38 @@ import { MYSQL, namesAsValues, nodeComponent, type Sighting, type Values } from 
 import { allTopics } from '../topics/registry.js';
 import { endpointFields } from './provider-endpoint.js';
 
-/** The items of a topic, and every source (a node, or MySQL) that was read. A source without items returned an empty listing. */
+/** All that was read about one topic. */
 export interface RawReading {
+  /** The ids of the nodes (or MySQL) that were read, including those that returned an empty listing. */
   readonly sources: readonly string[];
+  /** A sighting holds the values of one item, such as a provider, as one source reported them. */
   readonly sightings: readonly Sighting[];
 }
 
 type Reader = (view: RunView) => RawReading;
 
-/** Runs the reader that the `changes` command has for this topic. */
+const sourceIdOf = ({ component }: Pick<Sighting, 'component'>): string => component.level;
+
+/** Reuses the reader that the `changes` command has for this topic. */
 export const sightingsOf = (view: RunView, topicId: string): readonly Sighting[] =>
   allTopics.find(({ id }) => id === topicId)?.read(view) ?? [];
 
 /** Every node that returned the endpoint's listing counts as a source, even if the listing was empty. */
 const fromListing = (view: RunView, endpoint: EndpointId, sightings: readonly Sighting[]): RawReading => ({
-  sources: listingsOf(view, endpoint).map(({ component }) => component.level),
+  sources: listingsOf(view, endpoint).map(sourceIdOf),
   sightings,
 });
 
-/** Only the components that have a sighting count as sources. */
+/** Counts a node (or MySQL) as a source only if it has a sighting. */
 const fromSightings = (sightings: readonly Sighting[]): RawReading => ({
-  sources: sightings.map(({ component }) => component.level),
+  sources: sightings.map(sourceIdOf),
   sightings,
 });
 
 /** An item with only one value stores it under the empty field name. */
 const singleValue = (value = ''): Values => ({ '': value });
 
-/** Splits a sighting whose keys are a set of names into one item for each name. */
+/** Turns a sighting with the values `{ a: '', b: '' }` into 2 sightings with the names `a` and `b`. */
 const itemsOfSet = ({ component, values }: Sighting): readonly Sighting[] =>
   Object.keys(values).map((name) => ({ component, name, values: {} }));
 
@@ -90,7 +90,7 @@ function readDisabledProviders(view: RunView): RawReading {
 
 /** Reads one item for each table, with its columns as fields. */
 function readSchema(view: RunView): RawReading {
-  // The `migration-level` check has one test case for each table (`part`). It neither passes nor fails if MySQL hides the table's columns.
+  // The `migration-level` check has one test case for each table, named in `part`. The case neither passes nor fails if MySQL hides the columns.
   const { cells: judgedCases } = view;
   const hiddenTables = judgedCases
     .filter(({ cell: testCase }) => testCase.check === 'migration-level')
@@ -108,7 +108,7 @@ function readSchema(view: RunView): RawReading {
   );
 }
 
-/** Tests `/version` without a token. `/health` would be unreliable, because a sidecar may serve it without authentication. */
+/** Reads whether a node requires a token, from an anonymous request for `/version`. `/health` is unreliable: a sidecar may serve it to anyone. */
 function readAuthentication(view: RunView): RawReading {
   const { path, schema } = view.ctx.contract.endpoints.version;
   return fromSightings(
@@ -122,7 +122,7 @@ function readAuthentication(view: RunView): RawReading {
   );
 }
 
-/** Reads one item for each declared user. Its name is the username, because the ids of two cluster files need not match. */
+/** Builds a reader that returns one item for each declared user. Items are named by username, because 2 cluster files may use different ids. */
 const readUsers =
   (topicId: string, valuesOf: (sightings: readonly Sighting[]) => Values | undefined): Reader =>
   (view) => {
@@ -130,7 +130,7 @@ const readUsers =
     const users = view.ctx.cluster.identities.filter(({ kind }) => kind === 'user');
     return fromSightings(
       users.flatMap(({ id, username = id }) => {
-        const values = valuesOf(sightings.filter(({ component }) => component.level === id));
+        const values = valuesOf(sightings.filter(({ component: { level: identityId } }) => identityId === id));
         const hasSeveralTokens = users.filter((user) => user.username === username).length > 1;
         return values === undefined ? [] : { component: MYSQL, name: hasSeveralTokens ? `${username} (${id})` : username, values };
       }),
@@ -139,10 +139,15 @@ const readUsers =
 
 const USER_LISTS = ['provider', 'rotation', 'autoselect'];
 
-/** Merges a user's 3 lists, each named `<kind> <username>`, into one set of `<kind> <id>`. Returns undefined if a list was not read. */
+/** Merges a user's 3 lists into one set with entries such as `rotation support`. Returns undefined if a list was not read. */
 function userConfiguration(lists: readonly Sighting[]): Values | undefined {
   if (lists.length < USER_LISTS.length) return undefined;
-  return namesAsValues(lists.flatMap(({ name = '', values }) => Object.keys(values).map((id) => `${name.split(' ')[0]} ${id}`)));
+  const entries = lists.flatMap(({ name = '', values }) => {
+    // A list has a name such as `rotation alice`.
+    const [kind] = name.split(' ');
+    return Object.keys(values).map((id) => `${kind} ${id}`);
+  });
+  return namesAsValues(entries);
 }
 
 export const TOPIC_READERS: Readonly<Record<ComparedTopic, Reader>> = {

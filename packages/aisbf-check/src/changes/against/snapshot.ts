@@ -1,7 +1,4 @@
-/**
- * Builds a snapshot of a cluster's configuration from the responses of a run. The snapshot has one listing for each topic (a kind of
- * configuration, such as providers). A sighting holds the values of one item as one source (a node, or MySQL) reported them.
- */
+/** Builds a snapshot of a cluster's configuration, with one listing for each topic (a kind of configuration, such as providers). */
 
 import { groupBy, orderBy, uniq } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
@@ -24,7 +21,7 @@ import { withoutSecretDigests } from '../state.js';
 import { redisInfoOf, variablesOf } from '../topics/stores.js';
 import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';
 
-/** Stores an item once for all sources that agree on it, so that a snapshot does not grow with the number of nodes. */
+/** Merges the equal items (`sightings`) that several sources (nodes, or MySQL) reported, so that a snapshot does not grow with the cluster. */
 function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   const groups = groupBy(sightings.map(withoutSecretDigests), ({ name = '', values }) => stringify([name, values]));
   const items = Object.values(groups).map((group) => ({
@@ -53,6 +50,7 @@ function databaseOf(view: RunView): DatabaseIdentity | undefined {
   // The query for the columns selects the name of the database as `s`.
   const schema = firstColumn?.['s'];
   if (hostname === undefined || port === undefined || typeof schema !== 'string') return undefined;
+  // MariaDB calls the variable `server_uid`.
   const uuid = server_uuid ?? server_uid;
   const startedAt = sightingsOf(view, 'mysql-server')[0]?.values['startedAt'];
   return {
@@ -88,6 +86,7 @@ export function configurationSnapshotOf(view: RunView): ConfigurationSnapshot {
     nodes: probedNodes(cluster).map(({ id }) => id),
     declares,
     topics: readingsOf(view, TOPIC_READERS),
+    // These listings hold only the names of the items. They are the fallback if a full listing is missing.
     names: readingsOf(view, NAME_READERS),
     ...omitUndefined({ database, redis }),
   };

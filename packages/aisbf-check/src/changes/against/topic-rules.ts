@@ -13,7 +13,7 @@ export interface TopicRule {
    * Topics that need `mysql` are read from the database, and all others from each node.
    */
   readonly needs?: ConfigurationSnapshot['declares'][number];
-  /** True if the gate is inconclusive when the topic cannot be read although the cluster file declares what it needs. */
+  /** True if a failure to read the topic makes the gate inconclusive. This applies only if the cluster file declares what the topic `needs`. */
   readonly isRequired?: true;
   /** True if only some items are read, so that a missing item proves nothing. */
   readonly isPartial?: true;

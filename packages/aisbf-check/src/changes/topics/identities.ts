@@ -1,6 +1,6 @@
 /**
  * Detects changes between runs in what MySQL stores about the identities (API tokens) of the cluster file. Other users change all the time
- * and are ignored. Each `Topic` reads one property from a run and compares 2 values of it; `says` is the text that follows the identity's id.
+ * and are ignored. Each `Topic` reads one property and compares 2 of its values. A report prints the identity's id and then `says`.
  */
 
 import { mapValues } from 'es-toolkit';
@@ -29,10 +29,13 @@ const tokenOwners: Topic = {
       const component = identityComponent(declared.id);
       const [row] = ownerRows;
       if (row === undefined) return { component, values: { 'token status': 'not in MySQL' } };
-      const { active, ...others } = row;
+      const { active, ...ownerColumns } = row;
       return {
         component,
-        values: { ...mapValues(others, (value) => String(value ?? '')), 'token status': Number(active) === 1 ? 'active' : 'inactive' },
+        values: {
+          ...mapValues(ownerColumns, (value) => String(value ?? '')),
+          'token status': Number(active) === 1 ? 'active' : 'inactive',
+        },
       };
     }),
   compare: compareFields,
@@ -41,8 +44,8 @@ const tokenOwners: Topic = {
 const tiers: Topic = {
   id: 'tier',
   read(view) {
-    const byUser = new Map(inventoryRowsOf(view, 'users')?.map(({ username, tier }) => [username, String(tier ?? 'none')]));
-    return view.ctx.cluster.identities.flatMap(({ id, username }) => singleSighting(identityComponent(id), byUser.get(username)));
+    const tierByUsername = new Map(inventoryRowsOf(view, 'users')?.map(({ username, tier }) => [username, String(tier ?? 'none')]));
+    return view.ctx.cluster.identities.flatMap(({ id, username }) => singleSighting(identityComponent(id), tierByUsername.get(username)));
   },
   compare: compareSingleValue((now, was) => ({ says: `has tier ${now} (was ${was})` })),
 };
@@ -63,13 +66,14 @@ const userConfiguration: Topic = {
         return {
           component: identityComponent(id),
           name: `${kind} ${username}`,
-          values: namesAsValues(ids.filter((one) => !isTestRow(one))),
+          values: namesAsValues(ids.filter((rowId) => !isTestRow(rowId))),
         };
       });
     }),
   compare: compareSets(
+    // The list `rotation alice` gives the sentence `now has its own rotation ...`.
     (listName) => `its own ${listName.split(' ')[0]}`,
-    // A change affects the route with this id and, in a list of providers, the provider too.
+    // An added or removed entry affects the route with that id. If the entry is a provider, it also affects that provider.
     (id, listName) => [routeComponent(id), ...(listName.startsWith('provider') ? [providerComponent(id)] : [])],
   ),
 };

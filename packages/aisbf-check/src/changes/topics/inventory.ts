@@ -1,6 +1,6 @@
 /**
  * Detects changes between runs in each node's release, providers, rotations, autoselects and models. Each `Topic` reads and compares one
- * of them. A change is reported as a sentence: the node, then `says`, then `item`. `touches` lists other components that it affects.
+ * of them. For example, `{ says: 'now has rotation', item: 'support' }` is reported as `node-1 now has rotation support`.
  */
 
 import { groupBy, mapValues } from 'es-toolkit';
@@ -83,7 +83,7 @@ const rotations: Topic = {
     differingEntries(was, now).map((entry) => ({
       says: `${describeMemberChange(entry)} in rotation`,
       item: name,
-      // A change of one member shifts traffic to or from all the others.
+      // A change of one member shifts traffic between all members, so it affects (`touches`) all of their providers.
       touches: [routeComponent(name), ...[entry.key, ...Object.keys(now)].map((model) => providerComponent(providerOfModel(model)))],
     })),
 };
@@ -127,7 +127,7 @@ const providers: Topic = {
     })),
 };
 
-/** Models are compared per provider. A node lists no model of a provider until it has fetched that provider's list, and that is not a change. */
+/** Models are compared per provider. A provider without any listed model is ignored, because the node may not have fetched its models yet. */
 const models: Topic = {
   id: 'models',
   read: (view) =>

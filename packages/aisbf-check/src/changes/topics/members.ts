@@ -1,7 +1,6 @@
 /**
  * Detects changes between runs in which components (nodes, balancer, stores) exist, whether they respond, and how they are reached.
- * Each `Topic` reads one property from a run as sightings (the values of one component), and compares the values of 2 runs.
- * A change is reported as a sentence: the component, then `says`, then `item`. `touches` lists other components that it affects.
+ * Each `Topic` reads one property from a run and compares its values in 2 runs. A report prints the component's name and then `says`.
  */
 
 import { countBy, mapValues, sumBy } from 'es-toolkit';
@@ -28,8 +27,8 @@ function describeDeclarationChange({ was, now }: ChangedEntry): string {
   return was === undefined ? 'is new in the cluster file' : `is ${now} in the cluster file (was ${was})`;
 }
 
-/** If more nodes than this have a new address, the addresses are left out so that the nodes share one line. Pods move at every rollout. */
-const MAX_ADDRESSES = 2;
+/** If more nodes than this have a new address, the report omits the addresses and lists the nodes in one line. Pods move at every rollout. */
+const MAX_LISTED_ADDRESSES = 2;
 
 const hasMoved = ({ was, now }: ChangedEntry): boolean => was !== undefined && now !== undefined;
 
@@ -40,7 +39,7 @@ const declaredNodes: Topic = {
   ],
   compare(was, now) {
     const entries = differingEntries(was, now);
-    const omitAddresses = entries.filter(hasMoved).length > MAX_ADDRESSES;
+    const omitAddresses = entries.filter(hasMoved).length > MAX_LISTED_ADDRESSES;
     return entries.map((entry) => ({
       component: nodeComponent(entry.key),
       says: omitAddresses && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
@@ -86,17 +85,18 @@ const presence: Topic = {
 };
 
 /**
- * Detects restarts. Nodes report neither a start time nor a process id, but each process lists the methods in its `Allow` header
- * in one of 120 orders, which serves as a fingerprint.
+ * Detects restarts. Nodes report neither a start time nor a process id. But each process lists the HTTP methods of its `Allow` header
+ * in its own order (1 of 120), so that order identifies the process.
  */
 export const nodeRestartTopic: Topic = {
   id: 'process',
   read: (view) =>
-    exchangesOf(view).flatMap(({ request: { to, path }, http }) =>
-      to.kind === 'node' && http !== undefined && path === view.ctx.contract.dashboard.manyMethods.path
-        ? singleSighting(nodeComponent(to.id), methodOrder(http, http.headers['allow']))
-        : [],
-    ),
+    exchangesOf(view).flatMap(({ request: { to, path }, http }) => {
+      if (to.kind !== 'node' || http === undefined) return [];
+      // This path of the dashboard allows many HTTP methods.
+      if (path !== view.ctx.contract.dashboard.manyMethods.path) return [];
+      return singleSighting(nodeComponent(to.id), methodOrder(http, http.headers['allow']));
+    }),
   compare: () => [{ says: 'restarted, or another process has its address' }],
 };
 
@@ -115,16 +115,16 @@ const upstreams: Topic = {
     return [{ component: BALANCER, values: mapValues(requestsByUpstream, String) }];
   },
   compare(before, after) {
-    const [totalBefore, total] = [totalOf(before), totalOf(after)];
+    const [totalBefore, totalAfter] = [totalOf(before), totalOf(after)];
     return differingEntries(before, after).flatMap(({ key, was, now }) => {
       if (was !== undefined && now !== undefined) return [];
-      const totalOfRunWithUpstream = now === undefined ? totalBefore : total;
+      const totalOfRunWithUpstream = now === undefined ? totalBefore : totalAfter;
       const requestsToUpstream = Number(was ?? now);
       // This is the probability that all requests to this upstream fall into that one run by chance.
-      const chance = (totalOfRunWithUpstream / (totalBefore + total)) ** requestsToUpstream;
+      const chance = (totalOfRunWithUpstream / (totalBefore + totalAfter)) ** requestsToUpstream;
       const says = `${now === undefined ? 'no longer' : 'now'} sends requests to`;
       return chance < MAX_CHANCE
-        ? { says, item: `${key} (${now ?? 0} of ${total}, was ${was ?? 0} of ${totalBefore})`, touches: [nodeComponent(key)] }
+        ? { says, item: `${key} (${now ?? 0} of ${totalAfter}, was ${was ?? 0} of ${totalBefore})`, touches: [nodeComponent(key)] }
         : [];
     });
   },

@@ -1,7 +1,7 @@
 /**
  * Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their effect.
- * Each `Topic` reads one setting and compares its values in 2 runs. A change is reported as a sentence: the component (such as a node),
- * then `says`, then `item`. `touches` lists other components that the change affects.
+ * Each `Topic` reads one setting and compares its values in 2 runs. A report prints the name of the component (such as a node) and then
+ * `says`. `touches` lists other components that the change affects.
  */
 
 import { casesOfCheck, dataNumber, dataString, failedWith, isPassedCase, type ResultCode } from '../../judge/result-queries.js';
@@ -21,7 +21,10 @@ import {
 
 type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
-/** Builds a reader that takes one value for each node from the test cases of a check. `part` selects a subtest, if the check has several. */
+/**
+ * Builds a reader that takes one value for each node from the test cases of a check. `part` selects a subtest, if the check has several.
+ * @param nameIn distinguishes several values of one node, such as one for each token
+ */
 const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
@@ -52,7 +55,8 @@ const prefix: Topic = {
   id: 'cache-prefix',
   read: fromResults({ check: 'shared-cache', part: 'write' }, (result, { ctx }) => {
     if (failedWith(result, 'key-nowhere')) return 'nowhere in the shared Redis';
-    // The result names the prefix only if it is unexpected. Otherwise, a TTL shows that the key was found under the declared prefix.
+    // The result has `foundUnder` only if the cache key had an unexpected prefix.
+    // A nonzero TTL shows that the key was found. Without `foundUnder`, it therefore had the declared prefix.
     const declaredPrefix = dataNumber(result, 'ttl') === 0 ? undefined : ctx.cluster.redis?.responsePrefix;
     const found = dataString(result, 'foundUnder') ?? declaredPrefix;
     return found === undefined ? undefined : `under "${found}"`;
@@ -63,8 +67,8 @@ const prefix: Topic = {
   })),
 };
 
-/** Redis reports the remaining TTL, and an entry may be this old when it is read. Smaller differences are ignored. */
-const MAX_AGE_SECONDS = 60;
+/** Redis reports the remaining TTL, which falls as an entry ages. TTLs that differ by at most this much therefore count as equal. */
+const TTL_TOLERANCE_SECONDS = 60;
 
 const ttl: Topic = {
   id: 'cache-ttl',
@@ -73,14 +77,17 @@ const ttl: Topic = {
     return ttlSeconds > 0 ? String(ttlSeconds) : undefined;
   }),
   compare: compareSingleValue((now, was) =>
-    Math.abs(Number(now) - Number(was)) > MAX_AGE_SECONDS
-      ? { says: `keeps responses for about ${roughly(now)} s (was ${roughly(was)} s)`, touches: [settingComponent('response_cache.ttl')] }
+    Math.abs(Number(now) - Number(was)) > TTL_TOLERANCE_SECONDS
+      ? {
+          says: `keeps responses for about ${roundUpSeconds(now)} s (was ${roundUpSeconds(was)} s)`,
+          touches: [settingComponent('response_cache.ttl')],
+        }
       : undefined,
   ),
 };
 
-/** Rounds up to 10 s, so that nodes with the same setting share one line. */
-const roughly = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 10;
+/** Rounds up to a multiple of 10 s, so that nodes with the same setting share one line of the report. */
+const roundUpSeconds = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 10;
 
 /** The Redis key prefixes of the other environments that the cluster file declares. */
 const otherEnvironments: Topic = {
@@ -95,6 +102,7 @@ const otherEnvironments: Topic = {
 
 const authentication: Topic = {
   id: 'authentication',
+  // The code `let-in` means that the node accepted a request without a token.
   read: fromResults({ check: 'identities', part: 'no-token' }, yesUnless('let-in')),
   compare: compareYesOrNo('requires a token', settingComponent('auth.enabled')),
 };

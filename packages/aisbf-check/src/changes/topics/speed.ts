@@ -40,8 +40,8 @@ function connectTimeOf(probe: Observation): number | undefined {
 }
 
 /**
- * The 2 latencies that are tracked. `prefix` begins the stored names of their statistics, as in `connect-median`, and `where` is added to
- * the report. If both have changed, only the first is reported.
+ * Two latencies are tracked: that of any request, and that of a request on a new connection. If both have changed, only the first is
+ * reported. `prefix` begins the stored names of the statistics, as in `connect-median`. `where` is added to the sentence in the report.
  */
 const MEASURES = [
   { prefix: '', timeOf, where: '' },
@@ -64,8 +64,8 @@ function latencyStatistics(view: RunView, probes: readonly Observation[]): Value
 }
 
 /**
- * Returns the function that assigns probes to components in this run. If MySQL is slow, that function ignores users' chats: they make
- * several MySQL queries, so their latency would not be that of the provider.
+ * Returns the function that assigns requests to components in this run. If MySQL is slow, the function ignores the chats of users.
+ * Such a chat makes several MySQL queries, so the provider would wrongly seem slow.
  */
 function componentResolverFor(view: RunView): typeof measuredComponent {
   const statements = view.record.observations.filter(({ question: request }) => request.kind === 'sql');
@@ -81,7 +81,7 @@ function isClearlySlower(latencies: Values, other: Values, prefix: string): bool
   return Number(latencies[`${prefix}low`]) > Math.max(MIN_FACTOR * median, median + MIN_SHIFT_MS);
 }
 
-/** Detects a change in latency between 2 runs: 90% of the responses of one run take several times the median of the other. */
+/** Detects a change in latency between 2 runs: in one run, 90% of the responses take more than 3 times the median of the other run. */
 export const latencyTopic: Topic = {
   id: 'speed',
   read: (view) =>

@@ -25,7 +25,7 @@ import {
   type Values,
 } from '../topic.js';
 
-const ACCOUNT = settingComponent('database.mysql_user');
+const MYSQL_USER_SETTING = settingComponent('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
 /** Returns the result of a `SHOW VARIABLES` or `SHOW STATUS` request of the run, by lower-case name. */
@@ -34,11 +34,13 @@ export function variablesOf({ seen: observationsByKey }: RunView, { key }: SqlRe
   return Object.fromEntries(rows.map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 }
 
-/** Returns the fields of the last INFO response that the run's background monitor (`watch`) got from Redis. */
+/** Returns the fields of the last INFO response that the run's background monitor got from Redis. */
 export function redisInfoOf({ record }: RunView): Values {
   const infos = record.observations.map(({ outcome }) => {
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'redis') return undefined;
-    return outcome.answer.watch?.said?.now;
+    // The monitor (`watch`) keeps the INFO fields (`said`) from its start and from its latest poll (`now`).
+    const infoSamples = outcome.answer.watch?.said;
+    return infoSamples?.now;
   });
   return infos.findLast((info) => info !== undefined) ?? {};
 }
@@ -68,6 +70,7 @@ const variables: Topic = {
 const mysqlServer: Topic = {
   id: 'mysql-server',
   read(view) {
+    // The run reads the server's status at its start (`first`) and at its end.
     const request = connectionsRequest('first');
     const { seen: observationsByKey } = view;
     const uptime = variablesOf(view, request)['uptime'];
@@ -77,9 +80,10 @@ const mysqlServer: Topic = {
     return [{ component: MYSQL, values: { value: uptime, startedAt: String(startedAtSeconds) } }];
   },
   compare(was, now) {
-    const rise = (field: string): number => Number(now[field]) - Number(was[field]);
-    // The uptime can be higher than in the run before despite a restart, so the start time is compared too.
-    return rise('value') < 0 || rise('startedAt') > MAX_DRIFT_SECONDS ? [RESTARTED] : [];
+    const increaseOf = (field: string): number => Number(now[field]) - Number(was[field]);
+    const hasLowerUptime = increaseOf('value') < 0;
+    // The uptime may already have passed its old value since the restart, so the start time is compared too.
+    return hasLowerUptime || increaseOf('startedAt') > MAX_DRIFT_SECONDS ? [RESTARTED] : [];
   },
 };
 
@@ -108,13 +112,14 @@ const columns: Topic = {
   compare: compareSets(() => 'column'),
 };
 
+/** The databases that the nodes' MySQL account can see. */
 const visibleSchemas: Topic = {
   id: 'visible-schemas',
   read: (view) =>
     casesOfCheck(view, 'shared-database').flatMap((result) =>
       singleSighting(MYSQL, dataStrings(result, 'schemas').toSorted().join(', ') || undefined),
     ),
-  compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [ACCOUNT] })),
+  compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [MYSQL_USER_SETTING] })),
 };
 
 /** Whether MySQL accepts the account that the nodes log in with. */
@@ -128,13 +133,13 @@ const nodesAccount: Topic = {
       if (outcome.class === 'store-connection-limit') return singleSighting(MYSQL, 'has no connection left for');
       return outcome.class === 'store-rejected' ? singleSighting(MYSQL, 'rejects') : [];
     }),
-  compare: compareSingleValue((now) => ({ says: `now ${now} the nodes' account`, touches: [ACCOUNT] })),
+  compare: compareSingleValue((now) => ({ says: `now ${now} the nodes' account`, touches: [MYSQL_USER_SETTING] })),
 };
 
 const disabledProviders: Topic = {
   id: 'disabled-providers',
   read(view) {
-    // Providers that are disabled for all users have no `user_id`. Without that inventory, the `enabled` flag of each provider is used.
+    // A provider that is disabled for all users has no `user_id`. If those rows were not read, each provider's `enabled` flag is used.
     const ids =
       inventoryRowsOf(view, 'disabled-providers')?.flatMap(({ user_id, provider_id }) => (user_id ? [] : String(provider_id))) ??
       inventoryRowsOf(view, 'providers')?.flatMap(({ name, enabled }) => (Number(enabled) === 1 ? [] : String(name)));

@@ -20,7 +20,7 @@ export interface Client {
 const WITHOUT_TOKEN: Client = { caller: 'nobody', bearer: asNobody };
 const WITH_WRONG_TOKEN: Client = { caller: 'stranger', bearer: { kind: 'wrong' } };
 
-/** A test case is labelled with a `part`, such as `no-token-global`. These prefixes mark the callers that are not declared identities. */
+/** Each test case has a label (`part`), such as `no-token-global`. The label has one of these prefixes if the caller is not a declared identity. */
 const PART_PREFIXES = { nobody: 'no-token', stranger: 'wrong-token' } as const;
 
 const asClient = (identity: Identity): Client => ({ caller: identity.kind, bearer: asIdentity(identity.id), identity });
@@ -31,7 +31,10 @@ const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identi
 export const accessPartName = ({ caller }: Client, endpoint: EndpointClass): string =>
   caller === 'nobody' || caller === 'stranger' ? `${PART_PREFIXES[caller]}-${endpoint}` : endpoint;
 
-/** `global` endpoints belong to no user. `own` ones have the caller's username in their path, and `user` and `another` ones someone else's. */
+/**
+ * `global` paths belong to no user. A user's path is `own` if that user calls it, `another` if another user calls it, and `user` for all
+ * other callers.
+ */
 const ENDPOINT_CLASSES: readonly EndpointClass[] = [
   'global',
   'global-chat',
@@ -80,7 +83,7 @@ function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Ac
   return getRequest(ctx, { to, bearer, path: contract.userProbe(name).path });
 }
 
-/** Other checks wait for these probes, which show whether a node knows a token and whether its owner may chat. */
+/** True for the probes that other checks wait for. They show whether a node knows a token, and whether the token's owner may chat. */
 const isNeededFirst = ({ client, endpoint }: Access): boolean =>
   client.caller !== 'stranger' && (endpoint === 'global' || endpoint === 'own' || endpoint === 'own-chat');
 
@@ -91,14 +94,14 @@ export function accessProbe(ctx: CheckContext, node: string, access: Access): Ht
   return shouldBeAccepted || isNeededFirst(access) ? probe : { ...probe, afterChats: true };
 }
 
-/** Returns every entry that the contract has a rule for and that the cluster file has the users for. */
+/** Returns all entries of the matrix. An entry is left out if the contract has no rule for it, or if no declared user fits its path. */
 export const accessMatrix = (ctx: CheckContext): readonly Access[] =>
   clients(ctx).flatMap((client) => ENDPOINT_CLASSES.flatMap((endpoint) => accessFor(ctx, client, endpoint) ?? []));
 
 /** Returns the entry that a test case with this identity and part stands for. */
 export function accessOf(ctx: CheckContext, identity: string | undefined, part: string | undefined): Access | undefined {
-  const known = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
-  const candidates = known === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(known)];
+  const declaredIdentity = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
+  const candidates = declaredIdentity === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(declaredIdentity)];
   for (const client of candidates) {
     const endpoint = ENDPOINT_CLASSES.find((endpointClass) => accessPartName(client, endpointClass) === part);
     if (endpoint !== undefined) return accessFor(ctx, client, endpoint);

@@ -22,9 +22,9 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  // The check only reads, so one empty set of permissions is enough.
+  // The check only reads, so it needs no permissions.
   needs: () => [[]],
-  // Lists the test cases: one for each node, caller and class of endpoints. `part` encodes the class, and the caller if it has no identity.
+  // Lists the test cases: one for each node, caller and class of endpoints. `part` is a label such as `global` or `no-token-global`.
   cells: (ctx) => {
     const pairs = accessMatrix(ctx).map(({ client, endpoint }) => ({
       ...(client.identity === undefined ? {} : { identity: client.identity.id }),
@@ -36,6 +36,7 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   // Evaluates one test case. The generator yields the requests that the runner must send.
   *judge({ node = '', identity, part }, ctx) {
     const access = accessOf(ctx, identity, part);
+    // `needMissing` skips the test case. Its first argument names the missing prerequisite.
     if (access === undefined) return needMissing('a contract that says', `the contract has no access rule for ${part}`);
     return yield* judgeAccess(ctx, node, access);
   },

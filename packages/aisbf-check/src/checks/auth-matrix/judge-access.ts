@@ -20,11 +20,11 @@ import type { AuthMatrixKind } from './kind.js';
 /** True for a node's generic 500 page. A bug in released versions returns it for every chat of a user who has an account tier. */
 const isGenericServerError = (view: ResponseView): boolean => view.status === 500 && view.body.trim() === 'Internal Server Error';
 
-/** Reads the caller's account tier from MySQL, with the key of the query as evidence. It does so only for releases with the tier bug. */
+/** Reads the caller's account tier from MySQL. Returns undefined unless the release has the bug with tiers. */
 function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string> | undefined> {
-  const inventory = ctx.contract.inventoryQueries.find(({ id }) => id === 'users');
-  if (!ctx.contract.quirks.has('tier-fails') || inventory === undefined || ctx.cluster.mysql === undefined) return undefined;
-  const request = sqlRequest({ title: `inventory ${inventory.id}`, sql: inventory.sql });
+  const usersQuery = ctx.contract.inventoryQueries.find(({ id }) => id === 'users');
+  if (!ctx.contract.quirks.has('tier-fails') || usersQuery === undefined || ctx.cluster.mysql === undefined) return undefined;
+  const request = sqlRequest({ title: `inventory ${usersQuery.id}`, sql: usersQuery.sql });
   const { outcome } = yield* observe(request);
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   const tier = rows.find((row) => row['username'] === client.identity?.username)?.['tier'];
@@ -51,12 +51,12 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
   const data = { endpoint, status, expected: rule.status, ...omitUndefined({ kind }) };
   if (meetsAccess(rule, view)) return pass(`${summary}, as the contract says`, evidence, { ...data, ...omitUndefined({ refusal }) });
   if (refusal !== undefined) {
-    const wanted = rule.refusal ?? 'let in';
+    const expectedOutcome = rule.refusal ?? 'let in';
     const isTokenUnknown = refusal === 'unknown-token' && client.identity !== undefined;
     const actual = isTokenUnknown ? `${node} does not know ${callerName(access)}'s token (${status} ${refusalText(refusal)})` : summary;
     const expectedRefusalSuffix = rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`;
     const expected = `a healthy node responds with ${rule.status}${expectedRefusalSuffix}`;
-    return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted });
+    return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted: expectedOutcome });
   }
   if (rule.refusal !== undefined && showsAccessGranted(endpoint, view))
     return fail('let-in', `${summary}: the node accepts it and must reject it`, evidence, data);
@@ -66,6 +66,7 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
     const reason = `${summary}: it has the tier ${tier.value}, on which ${ctx.contract.release} fails`;
     return fail('tier-blocked', reason, [...evidence, ...tier.evidence], { ...data, tier: tier.value });
   }
+  // The code `garbage` means that the status is plausible, but the body is not.
   if (status === rule.status || (status >= 200 && status < 300))
     return fail('garbage', `${summary} with an unexpected body`, evidence, data);
   return fail('unexpected-status', `${summary} instead of ${rule.status}`, evidence, data);

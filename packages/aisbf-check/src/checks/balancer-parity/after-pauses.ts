@@ -10,7 +10,7 @@ import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { balancerRootRequest } from '../scenarios/balancer-roots.js';
 import { type RootRequest, sendRootRequests } from '../scenarios/root-request.js';
 
-/** The pauses for a balancer that has already returned an error. The last one exceeds the 5 s after which common servers close an idle connection. */
+/** These pauses are used if the balancer has already returned an error. Common servers close an idle connection after 5 s, hence the 6 s. */
 const PAUSES_MS = [1_000, 1_000, 6_000] as const;
 /** The shortest useful pause. The gaps between the run's other requests already cover shorter ones. */
 const MIN_PAUSE_MS = 1_000;
@@ -32,15 +32,15 @@ const roundOf = (ctx: CheckContext, roundIndex: number, pauseMs: number): readon
 const isBalancersError = ({ reading: { status = 0, author } }: Exchange): boolean =>
   [500, 502, 503].includes(status) && author === 'balancer';
 
-/** Returns the time that is left of `observeMs`, the period in which a run that may send chats (`spends`) keeps watching the nodes. */
+/** Returns how long the run would wait anyway. A run that may send paid chats (the permission `spends`) lasts at least `observeMs`. */
 function remainingIdleMs(ctx: CheckContext, responses: Responses): number {
-  const lastMs = Math.max(0, ...[...responses.all()].map(({ atMs, durationMs }) => atMs + durationMs));
-  return isEffectAllowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastMs : 0;
+  const lastResponseMs = Math.max(0, ...[...responses.all()].map(({ atMs, durationMs }) => atMs + durationMs));
+  return isEffectAllowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastResponseMs : 0;
 }
 
 /**
- * Requests `GET /` through the balancer after idle periods. A balancer that keeps idle connections open for longer than its nodes do fails
- * only then. This adds no time to the run, unless the balancer has already returned an error.
+ * Requests `GET /` through the balancer after idle periods. This finds a balancer that reuses connections which a node has already closed.
+ * The pauses normally fit into time that the run would wait anyway. They extend the run only if the balancer has already returned an error.
  */
 export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
   // Waits until the other checks have sent their requests.

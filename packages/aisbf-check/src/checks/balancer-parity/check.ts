@@ -44,17 +44,17 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
   // All test cases use the same requests, so the plan counts them once.
   sharesCost: () => 'all',
   worstCase(_testCase, ctx) {
-    const direct = probedNodes(ctx.cluster).reduce(
+    const directRequests = probedNodes(ctx.cluster).reduce(
       (sum, { id }) => sum + directRootRequests(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
-      DELIVERY_REQUESTS + maxDelayRequests(ctx),
+      0,
     );
-    // The balancer's requests count twice: if it blocks `GET /`, they are repeated as empty chats.
-    return {
-      requests: 2 * balancerRootRequests(ctx).length + freshClientRoots(ctx).length + requestsAfterPauses(ctx) + direct,
-      completions: 0,
-    };
+    // These requests count twice: if the balancer blocks `GET /`, they are repeated as empty chats.
+    const rootRequests = 2 * balancerRootRequests(ctx).length;
+    const followUpRequests = freshClientRoots(ctx).length + requestsAfterPauses(ctx) + DELIVERY_REQUESTS + maxDelayRequests(ctx);
+    return { requests: directRequests + rootRequests + followUpRequests, completions: 0 };
   },
   *judge({ node }, ctx) {
+    // All test cases share this traffic. The function has no use for its second argument.
     const traffic = yield* sendRootTraffic(ctx, undefined);
     // `closedRoot` is set if the balancer blocks `GET /`. Chats without messages are sent instead, which needs a declared user.
     if (traffic.closedRoot !== undefined && traffic.sent.length === 0)
@@ -79,8 +79,9 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     // Some balancers fail only on connections that have been idle.
     const afterPauses = yield* sendRootsAfterPauses(ctx);
-    const requestsWithOrigins = withServingNodes(traffic.prints, afterPauses);
-    const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithOrigins });
+    const { prints: nodeFingerprints } = traffic;
+    const requestsWithNodes = withServingNodes(nodeFingerprints, afterPauses);
+    const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithNodes });
     return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
   },
 });

@@ -10,13 +10,13 @@ import type { RootTraffic } from '../scenarios/root-traffic.js';
 /** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
 const SIGNIFICANCE_LEVEL = 0.05;
 
-/** Returns how many requests `failed` out `of` all. A request has a `verdict` (a test result) only if it failed. */
+/** Returns a rate such as `{ failed: 2, of: 10 }`. A request has a `verdict` (a test result) only if it failed. */
 export const failureRateOf = (requests: readonly RootRequest[]): Rate => ({
   failed: requests.filter(({ verdict }) => verdict !== undefined).length,
   of: requests.length,
 });
 
-/** Returns whether each of the sequential (`inTurn`) requests failed, in sending order. Returns undefined if one is missing. */
+/** Returns, in sending order, whether each sequential (`inTurn`) request failed. Returns undefined if a planned request is missing. */
 function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly boolean[] | undefined {
   const sequential = balanced.filter(({ request }) => request.inTurn === true);
   const planned = balancerRootRequests(ctx).filter((request) => request.inTurn === true);
@@ -31,13 +31,19 @@ export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const sequenceSuffix = sequence === undefined ? '' : ` in ${sequence.length} sequential requests`;
   const patternText =
     period === undefined ? `no regular pattern${sequenceSuffix}` : `1 in every ${period.every} of ${sequence?.length} sequential requests`;
-  // Each node's first request, which all checks share, is skipped. Only the later ones use new connections.
+  // The first request to each node is left out. All checks share that request, and it does not use a new connection.
   const directRequests = [...traffic.direct.values()].flatMap((nodeRequests) => nodeRequests.slice(1).filter(isEvidenceOfTarget));
-  const { failed, of } = failureRateOf(directRequests);
-  const data = { direct: { failed, of }, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
-  if (of === 0) return { words: patternText, data };
-  const chance = chanceOfExcess(failureRateOf(traffic.balanced), { failed, of });
-  const excess = chance <= SIGNIFICANCE_LEVEL;
-  const comparisonText = excess ? 'more often than the nodes themselves' : 'no more often than the nodes themselves can account for';
-  return { words: `${patternText}, where ${failed} of ${of} failed directly: ${comparisonText}`, data: { ...data, chance, excess } };
+  const { failed, of: total } = failureRateOf(directRequests);
+  const directRate = { failed, of: total };
+  const data = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
+  if (total === 0) return { words: patternText, data };
+  const chance = chanceOfExcess(failureRateOf(traffic.balanced), directRate);
+  const failsMoreOften = chance <= SIGNIFICANCE_LEVEL;
+  const comparisonText = failsMoreOften
+    ? 'more often than the nodes themselves'
+    : 'no more often than the nodes themselves can account for';
+  return {
+    words: `${patternText}, where ${failed} of ${total} failed directly: ${comparisonText}`,
+    data: { ...data, chance, excess: failsMoreOften },
+  };
 }

@@ -1,7 +1,6 @@
 /**
- * Detects a balancer that delays responses. A read (a request that is not a chat) through the balancer is compared with controls: requests
- * sent directly to the nodes. `lateWhileOthersFast` returns the responses that were late while the controls were on time.
- * The `Judging` generators yield requests for the runner to send.
+ * Detects a balancer that delays responses. Reads (requests other than chats) through the balancer are compared with control requests,
+ * which go directly to the nodes. The `Judging` generators yield requests for the runner to send.
  */
 
 import { partition } from 'es-toolkit';
@@ -24,7 +23,7 @@ import type { BalancerParityKind } from './kind.js';
 
 type Result = TestResult<BalancerParityKind>;
 
-/** Each repetition of a late read also sends a control request to every node. For larger clusters that is too much load, so it is skipped. */
+/** Each repetition of a late read also sends a control request to every node. Larger clusters are not tested, to limit the load. */
 const MAX_CONTROL_NODES = 8;
 
 const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_CONTROL_NODES ? [] : probedNodes(cluster));
@@ -44,28 +43,29 @@ function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (De
   return delay && { ...delay, node };
 }
 
-/** Distinguishes slow connecting from general slowness. Only connecting is slow if a read on an open connection took under half the delay. */
+/** Returns `slow-to-connect` if some read on an already open connection took less than half the delay. Otherwise the balancer is `slow` in general. */
 function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
   const readsOnOpenConnections = exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
   return readsOnOpenConnections.some(({ tookMs }) => 2 * tookMs < delayMs) ? 'slow-to-connect' : 'slow';
 }
 
 /**
- * Refines a result with all traffic that the run sent through the balancer. It repeats a read that failed or was late to find a pattern,
- * and turns a pass into a failure if the balancer delays responses that the nodes serve in time.
+ * Refines a result with all traffic that the run sent through the balancer. A failed or late read is repeated, to find a pattern.
+ * A pass becomes a failure if the balancer delays responses while the nodes respond in time.
  */
 export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Result> {
-  // `afterAll` waits until the other checks are idle. Some of them send their reads only then, so classifying slowness needs a second wait.
+  // `afterAll` waits until the other checks are idle. Some checks send their reads only after that first wait.
+  // `classifySlowness` needs those reads, so this case waits twice.
   if (result.code === 'too-slow') yield* afterAll();
   const responses = yield* afterAll();
   const observations = [...responses.all()].filter(({ question: request }) => request.kind === 'http');
   const reads = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
   const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
-  const balanced = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
-  // A series holds the requests to one target (`site`).
-  const balancerSeries = groupRequestsBySite(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer'));
-  const samples = balancerSeries?.samples ?? [];
+  const balancerObservations = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
+  // A `site` is the target of a group of requests.
+  const groups = groupRequestsBySite(balancerObservations, ctx.cluster);
+  const samples = groups.find(({ site }) => site.every(({ kind }) => kind === 'balancer'))?.samples ?? [];
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
     // The repetitions do not change this result. The diagnosis uses them later to find a pattern in the failures.
     yield* repeatFailedRead(ctx, { kind: 'balancer' }, samples, reads);
@@ -73,11 +73,11 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   }
   const nodes = controlNodes(ctx).map(({ id }) => toNode(id));
   const slowNodes = slowNodesIn(direct);
-  // A late response from a node that is also slow directly is not the balancer's fault.
-  const unexplained = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
-  const wasRateLimited = balanced.some(({ admission }) => admission?.limited);
+  // A node that is also slow when called directly explains its own late responses.
+  const readsServedByFastNodes = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
+  const wasRateLimited = balancerObservations.some(({ admission }) => admission?.limited);
   if (nodes.length === 0 || wasRateLimited) return result;
-  const lateRead = slowReadToRepeat(unexplained, direct);
+  const lateRead = slowReadToRepeat(readsServedByFastNodes, direct);
   if (lateRead === undefined) return result;
   const delay = yield* repeatSlowRead(ctx, lateRead, nodes, delayIn);
   if (delay === undefined) return result;
@@ -89,6 +89,7 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
   const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
   const evidence = late.map(({ key }) => key);
+  // A `fresh` request opens a new connection.
   const mayBeSlowToConnect = pattern === 'slow' && !node && lateRead.request.fresh;
   return fail('delayed', reason, evidence, {
     delay: mayBeSlowToConnect ? classifySlowness(viaBalancer, ms) : pattern,

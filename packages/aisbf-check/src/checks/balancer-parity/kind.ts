@@ -1,7 +1,7 @@
 import type { PatternName } from '../../model/pattern-name.js';
 import type { DeliveryKind } from '../scenarios/delivery.js';
 
-/** A failure rate: `failed` out of `of` requests. */
+/** A failure rate, such as `{ failed: 2, of: 10 }`. */
 type FailureRate = { readonly failed: number; readonly of: number };
 
 /** The result codes and data of the `balancer-parity` check, which compares the balancer with the nodes behind it. */
@@ -20,17 +20,23 @@ export interface BalancerParityKind {
     readonly isRootClosed: boolean;
     /** The number of requests through the balancer. */
     readonly requests: number;
-    /** How many of them reached each node. */
+    /** How many of those requests reached each node. */
     readonly reached: Readonly<Record<string, number>>;
     /** The `standby` setting of a node that got no request. It is absent if the cluster file does not set it. */
     readonly standby: boolean;
-    /** The servers behind the balancer that match no declared node: a list if they may be nodes under other names, otherwise request counts. */
+    /**
+     * The servers behind the balancer that match no declared node. If they may be declared nodes under other names, this lists the names.
+     * Otherwise it maps each name to its number of requests.
+     */
     readonly upstreams: readonly string[] | Readonly<Record<string, number>>;
     /** True if those upstreams return the same listing as the declared nodes. */
     readonly respondAsNodes: boolean;
     /** The failure rate of the same requests when sent directly to the nodes. */
     readonly direct: FailureRate;
-    /** Set if 1 in `every` of the `of` sequential requests failed, starting at `first`. `chance` is the probability of a coincidence. */
+    /**
+     * Set if the sequential requests failed at a regular interval. For example, `{ every: 3, of: 12 }` means that every third of 12 requests
+     * failed. `first` is the position of the first failure, and `chance` is the probability of a coincidence.
+     */
     readonly period: { readonly every: number; readonly first: number; readonly chance: number; readonly of: number } | null;
     /** The probability of this many failures if the balancer were as reliable as its nodes. */
     readonly chance: number;

@@ -1,7 +1,6 @@
 /**
  * Tests that the balancer forwards traffic to a node. `RootTraffic` holds the `GET /` requests through the balancer (`balanced`) and to each
- * node (`direct`). The serving node is recognized by the balancer's upstream header (`by: 'header'`) or by a response that only this node
- * gives (`by: 'effect'`). A response `isForeign` if it matches no node. The `Judging` generators yield requests for the runner to send.
+ * node (`direct`). The `Judging` generators yield requests for the runner to send.
  */
 
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -20,18 +19,19 @@ import { noTrafficResult, tally } from './tally.js';
 const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
 
 /**
- * Evaluates a node that got none of this tool's requests, by sending more that look like those of other clients. A balancer may pin each
- * client to one node by address, header or path, and such affinity is not a fault.
+ * Evaluates a node that got none of this tool's requests. A balancer may pin each client to one node by address, header or path, and such
+ * affinity is not a fault. So this function sends more requests that seem to come from other clients.
  */
 function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
   const otherClientRequests = yield* probeAsFreshClients(ctx, undefined);
-  const all = [...traffic.balanced, ...otherClientRequests];
-  const evidence = all.map(({ request }) => request.key);
+  const allRequests = [...traffic.balanced, ...otherClientRequests];
+  const evidence = allRequests.map(({ request }) => request.key);
   const servingNodes = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
-  const [reachedByThisClient, reached] = [tally(servingNodes(traffic.balanced)), tally(servingNodes(all))];
-  const by = all.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
+  const [reachedByThisClient, reached] = [tally(servingNodes(traffic.balanced)), tally(servingNodes(allRequests))];
+  // The serving node is recognized by the balancer's upstream header, or else by a response that only this node gives (`effect`).
+  const by = allRequests.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
   const isStandby = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
-  const data = { requests: all.length, reached, by, ...omitUndefined({ standby: isStandby }) };
+  const data = { requests: allRequests.length, reached, by, ...omitUndefined({ standby: isStandby }) };
   const reachedNodes = Object.keys(reached);
   const hits = reached[node] ?? 0;
   const affinityText = `all ${traffic.balanced.length} requests of this client went to ${Object.keys(reachedByThisClient).join(', ') || 'others'}`;
@@ -42,7 +42,7 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
       data,
     );
   if (isStandby === true) {
-    const reason = `${node} is a standby, and none of ${all.length} requests through the balancer reached it`;
+    const reason = `${node} is a standby, and none of ${allRequests.length} requests through the balancer reached it`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'standby' });
   }
   // Without an upstream header, identical responses may come from one node or from all of them.
@@ -52,12 +52,12 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
     const reason = `${affinityText}, and so did those of other clients sent from here: affinity or a standby looks like this, so ${node} is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
   }
-  if (isAffinityByToken(all)) {
+  if (isAffinityByToken(allRequests)) {
     const reason = `each declared token always reached the same node, and none of them ${node}: that is affinity, so ${node} is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
   }
   const inferred = by === 'header' ? '' : INFERRED_NOTE;
-  const reason = `none of ${all.length} requests through the balancer reached ${node}, which responds directly${inferred}`;
+  const reason = `none of ${allRequests.length} requests through the balancer reached ${node}, which responds directly${inferred}`;
   return fail('node-not-reached', reason, evidence, data);
 }
 
@@ -69,7 +69,7 @@ const countReachedNodes = memoizePerObject(({ balanced }: RootTraffic) => ({
 
 /** Tests whether the balancer forwards any request to this node. */
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
-  // `unique` holds the nodes whose response differs from all others. `maybeNodes` holds upstream names that may be nodes under another name.
+  // `unique` holds the nodes whose response differs from that of every other node.
   const { balanced, direct, unique, maybeNodes } = traffic;
   const isHeaderDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
   if (balanced.length === 0 && isHeaderDeclared) return noTrafficResult(traffic);
@@ -86,12 +86,14 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   const inconclusive = (because: string, reason: string, extraEvidence: readonly string[] = []) =>
     unknown('inconclusive', reason, [...extraEvidence, ...evidence], { ...data, because });
 
+  // `maybeNodes` holds names from the upstream header that match no node's name, but may still belong to a declared node.
   if (maybeNodes.size > 0) {
     const upstreams = [...maybeNodes].toSorted();
     const reason = `cannot identify the upstream: the balancer names ${upstreams.join(', ')}, and no node in the cluster file has that name`;
     return skippedForMissingSetting('upstream', reason, evidence, { upstreams });
   }
   const respondsDirectly = direct.get(node)?.[0]?.http !== undefined;
+  // `isForeign` marks a response that matches the response of no node.
   const isNormalResponse = ({ http, verdict: failure, isForeign }: BalancedRequest) =>
     http?.status === 200 && failure === undefined && !isForeign;
   const namesUpstream = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
@@ -99,8 +101,9 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   const mayBeCached = !isInferred && balanced.every(isNormalResponse) && !balanced.every(namesUpstream);
   if (mayBeCached && respondsDirectly) {
     const otherClientRequests = yield* probeAsFreshClients(ctx, undefined);
-    const named = otherClientRequests.filter(namesUpstream);
-    if (named.length >= requestsToReachAllNodes(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
+    const requestsWithUpstream = otherClientRequests.filter(namesUpstream);
+    if (requestsWithUpstream.length >= requestsToReachAllNodes(probedNodes(ctx.cluster).length))
+      return yield* judgeWithOtherClients(ctx, traffic, node);
   }
   if (!hasUpstreamHeader && !isInferred) return inconclusive('header-missing', 'no response through the balancer names its upstream');
   if (isInferred && balanced.every(({ http, isForeign }) => http === undefined || isForeign))

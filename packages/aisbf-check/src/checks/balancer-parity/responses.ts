@@ -1,6 +1,6 @@
 /**
  * Evaluates the balancer's responses to `GET /`. `RootTraffic` holds the requests through the balancer (`balanced`) and to each node
- * (`direct`). A request has a `verdict` (a test result) only if it failed, and `isForeign` if its response matches that of no node.
+ * (`direct`). A request has a `verdict` (a test result) only if it failed. `isForeign` marks a response that no node gives.
  */
 
 import type { TestResult } from '../../model/test-result.js';
@@ -32,10 +32,7 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
   );
 }
 
-/**
- * Returns the upstream of each response that did not come from a declared node. It is recognized by its name in the upstream header or,
- * without one, by a response that matches no node while other responses do.
- */
+/** Returns the name of the upstream for each response that did not come from a declared node. */
 function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly string[] {
   const named = balanced.flatMap(({ http }) => {
     const { raw, node } = http?.servedBy ?? {};
@@ -45,22 +42,24 @@ function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly strin
   });
   const successful = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
   const foreign = successful.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
-  return foreign.length === successful.length ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
+  // If no response matches a node, a mismatch is no sign of an unknown upstream.
+  const isEveryResponseForeign = foreign.length === successful.length;
+  return isEveryResponseForeign ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
 }
 
 /** Returns both latencies if even the fastest response through the balancer is many times slower than every node. */
-function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: number; readonly directMs: number } | undefined {
+function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: number; readonly directMs: number } | undefined {
   const spansOf = (sent: readonly RootRequest[]) =>
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
   const balancerSpans = spansOf(balanced);
-  // Has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
+  // The list has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
   const comparisons = [...direct.values()].flatMap((sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
   const [first] = comparisons;
   if (first === undefined || comparisons.length !== direct.size) return undefined;
   return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
 }
 
-/** True if there are enough responses from more than one node, so that a common delay cannot be due to a single link. */
+/** True if enough responses came from at least 2 nodes. A delay in all of these responses cannot be due to the connection to one node. */
 const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
   balanced.length >= MIN_SLOW_RESPONSES && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
 
@@ -69,32 +68,32 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   const { balanced } = traffic;
   if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
-  const { failed, of } = failureRateOf(balanced);
+  const { failed, of: total } = failureRateOf(balanced);
   const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
   if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
-    return withData<BalancerParityKind>(connectionFailure, { failed, of });
+    return withData<BalancerParityKind>(connectionFailure, { failed, of: total });
   const { words: comparisonText, data: comparison } = compareWithNodes(ctx, traffic);
   const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
-  const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
+  const data = { failed, of: total, ...comparison, statuses, byNode: failuresByNode(balanced) };
   const upstreams = tally(unknownUpstreams(traffic));
   const names = Object.keys(upstreams);
   if (names.length > 0) {
-    const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${comparisonText})`;
+    const failures = failed === 0 ? '' : `; ${failed} of ${total} failed (${comparisonText})`;
     const reason = `the balancer sends requests to ${names.join(', ')}, which is not in the cluster file${failures}`;
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
   if (failed > 0)
-    return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${comparisonText})`, evidence, data);
-  const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
-  const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? laterThanEveryNode(traffic) : undefined;
+    return fail('balancer-failed', `${failed} of ${total} requests through the balancer failed (${comparisonText})`, evidence, data);
+  const hasEnoughRequests = total >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
+  const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? slowerThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {
-    const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
-    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: of });
+    const reason = `the quickest of ${total} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
+    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: total });
   }
   if (!hasEnoughRequests)
     return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
       ...data,
       because: 'too-few-requests',
     });
-  return pass(`all ${of} requests through the balancer got the expected response`, evidence, data);
+  return pass(`all ${total} requests through the balancer got the expected response`, evidence, data);
 }

@@ -6,8 +6,8 @@
 import type { HttpResponse, Observation } from '../../model/observation.js';
 
 /**
- * A Date header has whole seconds, and servers refresh it once a second (uvicorn uses a timer). So it is at most this far behind the clock,
- * as long as the server's event loop is not blocked.
+ * A Date header can be this far behind the server's clock. It has whole seconds, and the server (uvicorn) refreshes it only once a second.
+ * The limit holds only while the server's event loop is not blocked.
  */
 const DATE_LAG_MS = 2_000;
 /** The resolution of a Date header. */
@@ -20,8 +20,8 @@ export interface Bounds {
   readonly low: number;
   readonly high: number;
   /**
-   * An upper bound that holds even if the Date header was stale. After its event loop was blocked for a minute, a server briefly sends
-   * a Date that is a minute old. The bound is infinite if nothing shows when the Date was refreshed.
+   * An upper bound that holds even if the Date header was stale. For example, a server that was blocked for a minute briefly sends a Date
+   * that is a minute old. The bound is infinite if the responses do not show when the Date was refreshed.
    */
   readonly sureHigh: number;
 }
@@ -54,15 +54,15 @@ function readingOf(observation: Observation): Reading | undefined {
   return { reportedMs, lag: STORE_LAG_MS, from: observation.atMs, to: observation.atMs + observation.durationMs, isLive: true };
 }
 
-/** Returns {@link Bounds.sureHigh} for one reading. */
+/** Returns the upper bound of the offset that holds even if this reading has a stale time. */
 function sureHighOf(reading: Reading, all: readonly Reading[]): number {
   if (reading.isLive) return reading.reportedMs + reading.lag - reading.from;
-  // If an earlier request got an older Date, the server refreshed its Date after that request was sent.
+  // If an earlier request got an older Date, the server refreshed its Date after that request was sent. This limits how stale the Date can be.
   const earlierSends = all.filter(({ reportedMs, from }) => reportedMs < reading.reportedMs && from < reading.from).map(({ from }) => from);
   return earlierSends.length === 0 ? Number.POSITIVE_INFINITY : reading.reportedMs + DATE_RESOLUTION_MS - Math.max(...earlierSends);
 }
 
-/** Combines all readings of one clock. Returns undefined if none has a time or if they contradict each other. */
+/** Combines all readings of one clock. Returns undefined if no response has a time, or if the times contradict each other. */
 export function boundsFrom(observations: readonly Observation[]): Bounds | undefined {
   const readings = observations.flatMap((observation) => readingOf(observation) ?? []);
   if (readings.length === 0) return undefined;

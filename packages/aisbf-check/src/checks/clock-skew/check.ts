@@ -51,23 +51,24 @@ function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
 
 function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockSkewKind>> {
   yield* readFirst(ctx, clock);
-  const { own: measured, others, ownClockSetMs } = yield* compareClock(ctx, clock);
+  const { own: measured, others: otherClocks, ownClockSetMs: localClockAdjustmentMs } = yield* compareClock(ctx, clock);
   const { name } = clock;
   // The evidence of a result is the list of request keys that it is based on.
   const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
   if (measured?.bounds === undefined)
     return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
-  if (others.length === 0)
+  if (otherClocks.length === 0)
     return unknown('inconclusive', `there is no other clock to compare ${name} with`, evidence, { because: 'nobody-to-compare-with' });
   const max = ctx.cluster.limits.maxClockSkewMs;
-  const setMs = Math.round(ownClockSetMs);
+  const setMs = Math.round(localClockAdjustmentMs);
   if (setMs > max / 2) {
     const reason = `the clock of this machine was set by ${setMs} ms while clocks were read`;
     return unknown('inconclusive', reason, evidence, { because: 'own-clock-set', setMs });
   }
-  const skewed = others.filter(({ skew }) => surelyDifferByMoreThan(skew, max));
+  const skewed = otherClocks.filter(({ skew }) => surelyDifferByMoreThan(skew, max));
   const [first] = skewed;
-  if (first !== undefined && skewed.length * 2 >= others.length) {
+  const isAtLeastHalf = (count: number): boolean => count * 2 >= otherClocks.length;
+  if (first !== undefined && isAtLeastHalf(skewed.length)) {
     const against = skewed.map((other) => other.name);
     const midpointMs = (first.skew.low + first.skew.high) / 2;
     const seconds = Math.round(midpointMs / 1000);
@@ -76,19 +77,19 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
       skewMs: { low: Math.round(first.skew.low), high: Math.round(first.skew.high) },
       against,
       max,
-      tie: skewed.length * 2 === others.length || others.length === 1,
+      tie: skewed.length * 2 === otherClocks.length || otherClocks.length === 1,
     });
   }
-  const possiblySkewed = others.filter(({ skew }) => seemToDifferByMoreThan(skew, max)).map((other) => other.name);
-  if (possiblySkewed.length * 2 >= others.length) {
+  const possiblySkewed = otherClocks.filter(({ skew }) => seemToDifferByMoreThan(skew, max)).map((other) => other.name);
+  if (isAtLeastHalf(possiblySkewed.length)) {
     const reason = `${name} and ${possiblySkewed.join(', ')} report different times, and one may be stale because its server was blocked`;
     return unknown('inconclusive', reason, evidence, { because: 'time-may-be-old', against: possiblySkewed });
   }
-  if (!others.some(({ skew }) => surelyAgreeWithin(skew, max)))
+  if (!otherClocks.some(({ skew }) => surelyAgreeWithin(skew, max)))
     return unknown('inconclusive', `responses were too slow to read the clock of ${name} within ${max} ms`, evidence, {
       because: 'too-slow',
     });
-  return pass(`${name} is within ${max} ms of ${others.length - skewed.length} other clocks`, evidence, { max });
+  return pass(`${name} is within ${max} ms of ${otherClocks.length - skewed.length} other clocks`, evidence, { max });
 }
 
 /** Compares the clocks of the nodes, Redis and MySQL. A clock fails if it certainly differs from at least half of the others. */

@@ -8,14 +8,14 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** The maximum number of immediate readings of one clock. Each one narrows the bounds that a slow response left wide. */
-const MAX_READINGS = 3;
-/** A node that seems to be behind gets this many more readings, each delayed until the server must have refreshed its Date header. */
-const LATE_READINGS = 2;
+/** A clock is read at most this often without a pause. A slow response gives only an imprecise time, and another reading can improve it. */
+const MAX_IMMEDIATE_READINGS = 3;
+/** A node that seems to be behind gets this many extra readings. Each waits until the node must have refreshed its Date header. */
+const DELAYED_READINGS = 2;
 /** Servers refresh their Date header once a second, so this pause includes a refresh. */
 const DATE_REFRESH_MS = 1_250;
 /** The maximum number of requests for one clock. */
-export const MAX_CLOCK_REQUESTS = MAX_READINGS + LATE_READINGS;
+export const MAX_CLOCK_REQUESTS = MAX_IMMEDIATE_READINGS + DELAYED_READINGS;
 
 /** A server whose clock is compared with the others. */
 export interface Clock {
@@ -32,7 +32,7 @@ export const clocksOf = memoizePerObject(({ cluster }: CheckContext): readonly C
 
 /** The query uses UTC, because local times are ambiguous in the hour when daylight saving time ends. */
 const NOW_SQL = "SELECT CAST(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000 AS CHAR) AS ms";
-/** Stored run records identify a probe by a key. The key is still derived from this former query (passed as `asks`), so that old records match. */
+/** Earlier versions of this tool sent this query. The probe's key is still derived from it (the option `asks`), so that old run records match. */
 const NOW_KEY_QUERY = { sql: 'SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) AS CHAR) AS ms', params: [] };
 
 export type ClockRequest = HttpRequest | RedisRequest | SqlRequest;
@@ -47,11 +47,11 @@ export function clockRequest(ctx: CheckContext, { kind, name }: Clock, nth: numb
 
 /** Returns the probes for the immediate readings after the first. */
 export const immediateClockRequests = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
-  Array.from({ length: MAX_READINGS - 1 }, (_, index) => clockRequest(ctx, clock, index + 1));
+  Array.from({ length: MAX_IMMEDIATE_READINGS - 1 }, (_, index) => clockRequest(ctx, clock, index + 1));
 
 /** Returns the probes for the delayed readings. Redis and MySQL need none, because they never report a stale time. */
 export function delayedClockRequests(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {
   if (kind !== 'node') return [];
-  const late = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_REFRESH_MS };
-  return Array.from({ length: LATE_READINGS }, (_, nth) => getRequest(ctx, { ...late, nth: `later-${nth}` }));
+  const delayedOptions = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_REFRESH_MS };
+  return Array.from({ length: DELAYED_READINGS }, (_, nth) => getRequest(ctx, { ...delayedOptions, nth: `later-${nth}` }));
 }

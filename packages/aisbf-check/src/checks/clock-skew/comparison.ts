@@ -11,9 +11,10 @@ export interface Comparison {
   readonly skew: Skew;
 }
 
-/** The readings of one clock (`own`), and its skew relative to every other clock that reported a time. */
 export interface ClockComparison {
+  /** The readings of the tested clock. */
   readonly own: ClockReadings | undefined;
+  /** The skew of the tested clock relative to every other clock that reported a time. */
   readonly others: readonly Comparison[];
   /** How far the clock of this machine was adjusted during the readings. */
   readonly ownClockSetMs: number;
@@ -21,7 +22,7 @@ export interface ClockComparison {
 
 const isSame = (clock: Clock, other: Clock): boolean => clock.kind === other.kind && clock.name === other.name;
 
-const comparisons = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): readonly Comparison[] =>
+const compareWithOtherClocks = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): readonly Comparison[] =>
   all.flatMap((other) =>
     other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(bounds, other.bounds) }],
   );
@@ -29,14 +30,14 @@ const comparisons = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): r
 /** True if the bounds of the skew are too wide to say whether it exceeds `max` milliseconds, so that another reading helps. */
 const isUndecided = ({ skew }: Comparison, max: number): boolean => !seemToDifferByMoreThan(skew, max) && !surelyAgreeWithin(skew, max);
 
-/** True if the clock appears to be behind (`high`), but not once a stale timestamp is allowed for (`sureHigh`). */
+/** True if the clock seems to be behind, but a stale timestamp could explain that. `sureHigh` is the upper bound that allows for staleness. */
 const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
 
 const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
 
 /**
- * Compares a clock with all others, and reads it again while that can change the outcome. The generator yields requests for the runner
- * to send. Other test cases read their clocks concurrently, so the loop ends only after a turn in which no clock got a new reading.
+ * Compares a clock with all others. Reads the clock again as long as a new reading could change the outcome.
+ * The generator yields requests for the runner to send.
  */
 export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
   const max = ctx.cluster.limits.maxClockSkewMs;
@@ -48,18 +49,19 @@ export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockCom
     if (others.some((other) => isUndecided(other, max))) return immediateRequests.next().value;
     return undefined;
   };
-  let previousReadings = 0;
+  let previousReadingCount = 0;
   for (let turn = 1; ; turn++) {
     const times = yield* collectClockReadings(ctx, turn);
     const own = times.all.find((candidate) => isSame(candidate.clock, clock));
-    const others = own?.bounds === undefined ? [] : comparisons(times, clock, own.bounds);
+    const others = own?.bounds === undefined ? [] : compareWithOtherClocks(times, clock, own.bounds);
     const request = nextRequestFor(others);
     if (request !== undefined) {
       yield* observe(request);
       continue;
     }
+    // Other test cases read their clocks concurrently. So the loop ends only after a turn in which no clock got a new reading.
     const readings = countReadings(times);
-    if (readings === previousReadings) return { own, others, ownClockSetMs: times.ownClockSetMs };
-    previousReadings = readings;
+    if (readings === previousReadingCount) return { own, others, ownClockSetMs: times.ownClockSetMs };
+    previousReadingCount = readings;
   }
 }

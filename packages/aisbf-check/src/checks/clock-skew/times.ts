@@ -21,13 +21,13 @@ export interface ClockReadings {
 export interface AllClockReadings {
   readonly all: readonly ClockReadings[];
   /**
-   * How far the wall clock of this machine was adjusted during the readings, in milliseconds. Offsets are measured against a monotonic
-   * clock, but a server on this machine is adjusted too and then seems to differ from servers that were read earlier.
+   * How far the wall clock of this machine was adjusted during the readings, in milliseconds. An adjustment also moves the clock of any
+   * server on this machine. That server then seems to differ from the servers that were read before the adjustment.
    */
   readonly ownClockSetMs: number;
 }
 
-/** True unless the response is not the node's own JSON page. It then comes from a proxy, and its Date header shows the proxy's clock. */
+/** False for an HTTP response other than the node's own JSON page. Such a response comes from a proxy, and its Date header shows the proxy's clock. */
 function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean {
   const { question: request } = observation;
   if (request.kind !== 'http') return true;
@@ -42,8 +42,8 @@ function localClockAdjustmentMs(readings: readonly Observation[]): number {
 }
 
 /**
- * Waits until all test cases are idle, then collects the readings of all clocks. Callers pass the number of their loop iteration (turn).
- * `sharedAcrossCases` caches the result under that number, so it is computed once for all test cases.
+ * Waits until all test cases are idle, then collects the readings of all clocks. Callers run in a loop and pass the number of the iteration
+ * (`_turn`). `sharedAcrossCases` uses `String(_turn)` as a cache key, so the result of each iteration is computed once for all test cases.
  */
 export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();

@@ -21,8 +21,8 @@ import { maxSeriesRequests } from './series.js';
 const CHECK = 'config-convergence';
 
 /**
- * Returns an inconclusive result if the node may still serve a cached listing, in which case a missing change proves nothing.
- * The watcher describes how the node was polled: requests that make it reload its configuration, then a request for the listing.
+ * Returns an inconclusive result if the node may still serve a cached listing. A missing change then proves nothing.
+ * The `Watcher` holds the requests that polled the node: first the `reloads` of its configuration, then the request for the `listing`.
  */
 function* inconclusiveIfCached(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
   if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
@@ -45,6 +45,7 @@ function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judgi
   const { lost: lostAttempts, landed: storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
   const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
   if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
+  // `needMissing` skips the test case. Its first argument names the missing prerequisite.
   if (storedAttempt === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
   const { question: saveAndRemove, anchor: savedOn } = storedAttempt;
@@ -80,9 +81,11 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   // All test cases use the same requests, so the plan counts them once, under this group name.
   sharesCost: () => 'series',
   worstCase(_testCase, ctx) {
-    // Each node gets a login, and new connections that detect its workers. The save is tried on up to `MAX_ANCHORS` nodes.
+    // Each node gets 1 login, and up to `CONNECTIONS.most` new connections that detect its worker processes.
     const requestsPerNode = 1 + CONNECTIONS.most;
-    return { requests: probedNodes(ctx.cluster).length * requestsPerNode + MAX_ANCHORS * maxSeriesRequests(ctx), completions: 0 };
+    // The save is tried on one node after another, on at most `MAX_ANCHORS` nodes.
+    const saveRequests = MAX_ANCHORS * maxSeriesRequests(ctx);
+    return { requests: probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
   },
   *judge({ node = '' }, ctx) {
     const user = dashboardTestUser(ctx);

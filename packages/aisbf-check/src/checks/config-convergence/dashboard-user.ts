@@ -1,4 +1,4 @@
-/** Finds the user on whose dashboard the `config-convergence` check saves a temporary rotation, and the rotations that killed runs left behind. */
+/** The `config-convergence` check saves a temporary rotation on a user's dashboard. This file finds that user, and leftovers of killed runs. */
 
 import type { DashboardAccount, Identity } from '../../cluster-file/cluster.js';
 import type { SqlRequest } from '../../model/probe-request.js';
@@ -8,7 +8,7 @@ import { sqlRequest } from '../probes/sql.js';
 
 /** The id prefix of the rotations that this tool creates. Leftovers are recognized by it. */
 export const TEST_ROTATION_PREFIX = 'aisbf-check-';
-/** A younger rotation may belong to a run that is still in progress. */
+/** A rotation counts as a leftover only after this time. A younger rotation may belong to a run that is still in progress. */
 const LEFTOVER_MINUTES = 10;
 /** One run removes at most this many leftovers. The next run removes more. */
 export const MAX_LEFTOVERS = 8;

@@ -14,7 +14,7 @@ import { logInToDashboards } from '../scenarios/open-dashboards.js';
 import { type DashboardUser, leftoversRequest } from './dashboard-user.js';
 import { type SaveSeries, saveSeries } from './series.js';
 
-/** An anchor is the node on whose dashboard the change is made. At most this many are tried until a change reaches the database. */
+/** The save is tried on at most this many nodes. The node on whose dashboard it is made is called the anchor. */
 export const MAX_ANCHORS = 3;
 
 /** Returns the ids of rotations that killed runs left behind. Ends the test case if the database cannot be read. */
@@ -34,11 +34,11 @@ const changesIn = ({ outcome }: Observation): readonly ChangeOutcome[] =>
 /** Returns the outcome of the save, which is the first change of the series, or undefined if it was not attempted. */
 export const saveOutcomeIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
 
-/** Returns the result of polling the database for a change; its `shown` is set if the change appeared. All other polled targets are nodes. */
+/** Returns the result of polling the database for a change. Among the polled targets (`watched`), only the database has no `node`. */
 const databasePolls = (change: ChangeOutcome | undefined): ChangeOutcome['watched'][number] | undefined =>
   change?.watched.find(({ node }) => node === undefined);
 
-/** Returns the database polls of a removal that the node confirmed but the database never showed. No node can show it either. */
+/** Returns the database polls if the node confirmed the removal but the database never showed it (`shown`). Otherwise returns undefined. */
 export function pollsOfLostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
   const [, removal] = changesIn(observation);
   const polls = databasePolls(removal);
@@ -66,6 +66,7 @@ export const saveAndRemoveRotation = sharedAcrossCases(
     const { value: nodesWithLogin, evidence } = yield* logInToDashboards(ctx, user.account);
     if (nodesWithLogin.length === 0) {
       const closedResult = yield* skipIfDashboardsBlocked(ctx, user.account);
+      // `needMissing` skips the test case. Its first argument names the missing prerequisite.
       end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, evidence));
     }
     const lost: SaveSeries[] = [];

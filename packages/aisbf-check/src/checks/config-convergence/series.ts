@@ -1,6 +1,6 @@
 /**
- * Builds the requests (probes) that save a rotation on one node's dashboard and remove it again. After each of these 2 changes, watchers poll
- * the database and every node: a watcher sends `first` and repeats `ask` until the response matches `until`. `meanwhile` matches the old state.
+ * Builds the requests (probes) that save a rotation on one node's dashboard and remove it again. After each of these 2 changes, watchers
+ * poll the database and every node until the change appears.
  */
 
 import { digest } from '../../model/key.js';
@@ -25,19 +25,21 @@ const rotationQuery = ({ identity }: DashboardUser, id: string, name: ChangeName
     nth: name,
   });
 
-/** Returns a watcher that polls the user's model listing on a node. `nth` keeps the requests for the 2 changes apart. */
+/** Returns a watcher that polls the user's model listing on a node. */
 function nodeWatcher(ctx: CheckContext, { account, identity }: DashboardUser, node: string, id: string, name: ChangeName): Watcher {
   const listed = (present: boolean): ResponseCondition => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
   return {
     node,
-    // A node caches a user's configuration. Without a reload it would keep serving the earlier listing.
+    // The watcher sends `first` before each poll. Without this reload, the node would keep serving its cached configuration.
     first: [reloadRequest(ctx, node, account, `${id} ${name}`)],
+    // The watcher repeats this request. `nth` gives the request a different key for each of the 2 changes.
     ask: getRequest(ctx, {
       to: toNode(node),
       bearer: asIdentity(identity.id),
       path: `/api/u/${encodeURIComponent(identity.username ?? '')}/models`,
       nth: `${id} ${name}`,
     }),
+    // `until` matches the new state, and `meanwhile` the old state.
     until: listed(name === 'saved'),
     meanwhile: listed(name !== 'saved'),
   };
@@ -101,7 +103,7 @@ export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: strin
   };
 }
 
-/** Returns the maximum number of requests of one series. Each node is reloaded and polled for each change, and reloaded again at the end. */
+/** Returns the maximum number of requests in a `SaveSeries`. Each node is reloaded and polled for each change, and reloaded again at the end. */
 export function maxSeriesRequests(ctx: CheckContext): number {
   const nodes = probedNodes(ctx.cluster).length;
   const requestsPerPoll = 2;

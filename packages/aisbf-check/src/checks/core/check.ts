@@ -1,4 +1,4 @@
-/** Defines what a check is. A probe is a request that a check wants sent. The plan estimates a run's requests in advance, for its budget. */
+/** Defines what a check is. */
 
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Contract } from '../../contracts/contract.js';
@@ -15,11 +15,11 @@ export interface CheckContext {
   readonly contract: Contract;
   /** The seed of this run. Unique prompts and row names are derived from it. */
   readonly seed: string;
-  /** Set if the budget is too small for every identity to call its routes. It names the one identity that calls each route on each node. */
+  /** Set if the request budget is too small for every identity to call its routes. Then only one identity, named here, calls a route on a node. */
   readonly soleCallers?: SoleCallers;
   /**
-   * Set only while re-evaluating the record of an older version of this tool, so that the checks expect the probes that it sent.
-   * That version wrote rows for any declared user, and protected only an environment that was named exactly `production`.
+   * Set only while re-evaluating a run that an older version of this tool recorded. The checks then expect the requests of that version.
+   * That version wrote rows for any declared user, and protected an environment only if its name was exactly `production`.
    */
   readonly legacyWrites?: true;
 }
@@ -30,13 +30,13 @@ export interface Cost {
   readonly completions: number;
 }
 
-/** The cost of some of a test case's requests. Test cases that send the same probes give them the same `sharedAs` name, so they count once. */
+/** The cost of some of a test case's requests. Parts with the same `sharedAs` name stand for the same requests, and are counted once. */
 export interface CostPart extends Cost {
   readonly sharedAs?: string | undefined;
 }
 
 /**
- * A check lists its test cases (`cells`) and evaluates each one (`judge`). It does no I/O: it yields probes, which the runner sends.
+ * A check lists its test cases (`cells`) and evaluates each one (`judge`). It does no I/O: it yields probes (requests), which the runner sends.
  * `K` declares the codes and data of its results.
  */
 export interface Check<K extends ResultKind = ResultKind> {
@@ -57,15 +57,15 @@ export interface Check<K extends ResultKind = ResultKind> {
   cells(ctx: CheckContext): readonly TestCase[];
   /** Evaluates a test case, as a generator: `const observation = yield* observe(probe)`. Equal probes are sent once for all test cases. */
   judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult<K>>;
-  /** Returns an upper bound of what the test case sends. */
+  /** Returns an upper bound of what the test case sends. The run uses it to plan its request budget. */
   worstCase(testCase: TestCase, ctx: CheckContext): Cost;
-  /** The upper bound in parts, for a check whose test cases share some requests. A plan uses it in place of `worstCase`. */
+  /** Returns the upper bound in parts, for a check whose test cases share some requests. If present, it is used instead of `worstCase`. */
   worstCaseParts?(testCase: TestCase, ctx: CheckContext): readonly CostPart[];
-  /** Returns a group name for test cases that send the same requests, so that a plan counts the group once. Undefined means no group. */
+  /** Returns a group name for test cases that send the same requests, so that the budget counts the group once. Undefined means no group. */
   sharesCost?(testCase: TestCase): string | undefined;
   /** The id of another check whose test cases send the same requests. If both run, this check costs nothing extra. */
   readonly asksAs?: string;
-  /** Set if each test case is one chat for a route, an identity and a node or the balancer. A small budget skips some of these cases. */
+  /** Set if each test case sends one chat: for one route, as one identity, to one node or the balancer. A small budget skips some of these cases. */
   readonly isChatOfEach?: true;
 }
 

@@ -10,7 +10,7 @@ export interface Declaration {
 
 const declaration = (key: string, what: string, example: string): Declaration => ({ key, what, example });
 
-// The examples contain `${NAME}` references to environment variables. Each is split after the `$`, or the linter takes it for a broken template.
+// The examples refer to environment variables as `${NAME}`. Each string is split after the `$`, because the linter would report a broken template.
 const USER_EXAMPLE = '{ username: alice, token: "$' + '{ALICE_TOKEN}" }';
 
 /** Every setting that a check may report as missing. */

@@ -20,7 +20,7 @@ export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 /** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
 export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
 
-/** Reads and chats may be repeated. A login (a form) may not, although its effect is `read`: a node locks an account after 10 failed attempts. */
+/** Reads and chats may be repeated. A login form counts as a read but must not be repeated, because a node locks an account after 10 failures. */
 function isRepeatable(request: ProbeRequest): boolean {
   if (request.kind !== 'http') return request.effect === 'read';
   if (request.form !== undefined) return false;
@@ -38,7 +38,7 @@ function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | un
   return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${suffix}` } } };
 }
 
-/** Returns a view of the responses whose keys have the suffix, under their original keys. The check does not notice the repetition. */
+/** Returns only the responses of one repetition, with the suffix removed from their keys. The check thus does not notice the repetition. */
 function responsesWithSuffix(responses: Responses, suffix: string): Responses {
   const withoutSuffix = (observation: Observation): Observation => {
     const { question: request } = observation;
@@ -57,19 +57,19 @@ function responsesWithSuffix(responses: Responses, suffix: string): Responses {
 /**
  * Repeats a test case with new requests.
  *
- * @param ctx the result of {@link contextForRepetition}; pass the same object to all test cases of a repetition, so that they still share work
+ * @param ctx the result of {@link contextForRepetition}; all test cases of a repetition need the same object to share cached results
  * @returns undefined if the test case cannot be repeated
  */
 export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
   const suffix = repeatSuffix(nth);
-  const work = judgeCase(check, testCase, ctx);
-  let step = work.next();
+  const generator = judgeCase(check, testCase, ctx);
+  let step = generator.next();
   while (step.done !== true) {
-    const wanted = step.value.flatMap((request) => withKeySuffix(request, suffix) ?? []);
-    const hasUnrepeatableProbe = wanted.length < step.value.length;
+    const repeatedRequests = step.value.flatMap((request) => withKeySuffix(request, suffix) ?? []);
+    const hasUnrepeatableProbe = repeatedRequests.length < step.value.length;
     if (hasUnrepeatableProbe) return undefined;
-    const responses: Responses = yield wanted;
-    step = work.next(responsesWithSuffix(responses, suffix));
+    const responses: Responses = yield repeatedRequests;
+    step = generator.next(responsesWithSuffix(responses, suffix));
   }
   return step.value;
 }

@@ -36,6 +36,7 @@ export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<P
   const violatesSchema = (): boolean => schema !== undefined && !schema.safeParse(view.json).success;
   if (view.json === undefined || http.incomplete === true || violatesSchema()) {
     const reason = `${request.path} returned 200 with an unexpected body (${describeResponseBody(http)})`;
+    // `garbage` is the result code for an unexpected body.
     return asVerdict(fail('garbage', reason, evidence, { status: http.status }));
   }
   return { kind: 'json', json: view.json };

@@ -40,9 +40,9 @@ export function end(result: ProbeResult): never {
 export type Attempt<T> = { readonly kind: 'value'; readonly value: T } | { readonly kind: 'ended'; readonly verdict: ProbeResult };
 
 /** Runs a generator and catches its {@link end}. Returns either its value or the result that it ended with. */
-export function* attempt<T>(work: Judging<T>): Judging<Attempt<T>> {
+export function* attempt<T>(generator: Judging<T>): Judging<Attempt<T>> {
   try {
-    return { kind: 'value', value: yield* work };
+    return { kind: 'value', value: yield* generator };
   } catch (error) {
     if (error instanceof TestCaseEnded) return { kind: 'ended', verdict: error.verdict };
     throw error;
@@ -50,18 +50,18 @@ export function* attempt<T>(work: Judging<T>): Judging<Attempt<T>> {
 }
 
 /** Runs a generator and returns its value, or the result that it passed to {@link end}. */
-export function* valueOrEarlyResult<T>(work: Judging<T>): Judging<T | ProbeResult> {
-  const outcome = yield* attempt(work);
+export function* valueOrEarlyResult<T>(generator: Judging<T>): Judging<T | ProbeResult> {
+  const outcome = yield* attempt(generator);
   return outcome.kind === 'value' ? outcome.value : outcome.verdict;
 }
 
 /** Sends a probe and waits for its outcome. */
 export function* observe(request: ProbeRequest): Judging<Observation> {
-  const wanted = [request];
+  const awaited = [request];
   for (;;) {
-    const responses: Responses = yield wanted;
+    const responses: Responses = yield awaited;
     const observation = responses.get(request.key);
-    // A record of an older version may lack SQL columns that the request now selects. The probe then counts as skipped.
+    // An older version of this tool may have recorded fewer SQL columns than the request now selects. The probe then counts as skipped.
     if (observation !== undefined) return withheldIfColumnsMissing(request, observation);
   }
 }
@@ -80,8 +80,8 @@ export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly
 }
 
 /**
- * Returns the responses with a narrower `all()`. It omits requests from the user's own test files (specs) that say nothing about the health
- * of the cluster. `get` still finds them.
+ * Returns the same responses, but `all()` omits some requests from the user's own test files: those that say nothing about the health
+ * of the cluster. `get` still finds every request.
  */
 export const generalEvidenceIn = memoizePerObject(
   (responses: Responses): Responses => ({
@@ -97,23 +97,23 @@ export function* afterAll(): Judging<Responses> {
 }
 
 /** True if at least one of the awaited probes has an outcome. */
-export const canResume = (responses: Responses, wanted: readonly ProbeRequest[]): boolean =>
-  wanted.some(({ key }) => responses.get(key) !== undefined);
+export const canResume = (responses: Responses, awaited: readonly ProbeRequest[]): boolean =>
+  awaited.some(({ key }) => responses.get(key) !== undefined);
 
 /** Runs generators concurrently, like `Promise.all`. If one of them calls {@link end}, the test case ends with that result. */
-export function* together<T>(works: Iterable<Judging<T>>): Judging<readonly T[]> {
-  const tasks = [...works].map((work) => ({ work, step: work.next() }));
+export function* together<T>(generators: Iterable<Judging<T>>): Judging<readonly T[]> {
+  const tasks = [...generators].map((generator) => ({ generator, step: generator.next() }));
   for (;;) {
     const awaitedLists = tasks.flatMap(({ step }) => (step.done === true ? [] : [step.value]));
     const areAllDone = awaitedLists.length === 0;
     if (areAllDone) return tasks.flatMap(({ step }) => (step.done === true ? [step.value] : []));
     const pending = awaitedLists.flat();
     const responses: Responses = yield pending;
-    // Without pending probes, every unfinished task is in `afterAll`. That wait is now over, so each task is resumed exactly once.
+    // If no probe is pending, every unfinished generator was waiting in `afterAll`. That wait is now over, so each is resumed exactly once.
     const wereAllIdle = pending.length === 0;
     for (const task of tasks) {
       while (task.step.done !== true && (wereAllIdle || canResume(responses, task.step.value))) {
-        task.step = task.work.next(responses);
+        task.step = task.generator.next(responses);
         if (wereAllIdle) break;
       }
     }
