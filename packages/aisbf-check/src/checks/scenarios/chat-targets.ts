@@ -10,7 +10,7 @@ import { answered } from '../core/responses.js';
 const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-unknown', 'provider-unknown', 'model-malformed']);
 const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
 
-/** Whether a response shows that this identity must use another path or model name. No provider was called in that case. */
+/** Whether a response shows that the caller must use another path or model name. The node then called no provider. */
 export const isWrongTarget = ({ code, refusal }: ChatMeaning): boolean =>
   UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
@@ -32,8 +32,8 @@ export interface ChatAttempt {
 }
 
 /**
- * Tries the targets in order and returns the first attempt that is not rejected as a wrong target, or the first attempt if all are.
- * Returns undefined if there is no target.
+ * Sends the chat to each target in turn, and returns the first attempt that is not rejected as a wrong target.
+ * If every target is wrong, the first attempt is returned. Returns undefined if there is no target.
  */
 export function* tryChatTargets(
   to: Destination,
@@ -44,7 +44,7 @@ export function* tryChatTargets(
   for (const target of targets) {
     const request = buildRequest(to, target);
     if (request === undefined) continue;
-    const tried: ChatAttempt = { target: target, question: request, meaning: yield* sendAndClassifyChat(request) };
+    const tried: ChatAttempt = { target, question: request, meaning: yield* sendAndClassifyChat(request) };
     if (tried.meaning === undefined || !isWrongTarget(tried.meaning)) return tried;
     firstRejected ??= tried;
   }

@@ -12,8 +12,8 @@ import { balancerRootRequests } from './balancer-roots.js';
 import type { RootRequest } from './root-request.js';
 import { sendRootRequests } from './root-request.js';
 
-// Many balancers expose only the API paths. Their root page belongs to another service, redirects or is closed, which is not a fault.
-// The checks then send an empty chat instead of `GET /`. A node rejects it as invalid, so it reaches no provider.
+// Many balancers expose only the API paths. Their root page is "closed": it belongs to another service, redirects or is blocked. That is no
+// fault. The checks then send an empty chat instead of `GET /`. A node rejects an empty chat as invalid, so no provider is called.
 
 /** A token that is limited to the MCP endpoints cannot chat. */
 const mayChat = ({ scope }: Identity): boolean => scope !== 'mcp';
@@ -22,11 +22,12 @@ const mayChat = ({ scope }: Identity): boolean => scope !== 'mcp';
 const callerOf = ({ cluster }: CheckContext): Identity | undefined =>
   [...globalIdentities(cluster), ...userIdentities(cluster)].find(mayChat);
 
-/** Builds one empty chat for each root request through the balancer, in the same order. Returns none if no identity may chat. */
+/** Builds an empty chat to replace each `GET /` through the balancer. The list is empty if no identity may chat. */
 export function emptyBalancerChats(ctx: CheckContext): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   if (caller === undefined) return [];
   const path = ctx.contract.chatPath(caller.username);
+  // Each chat uses a new connection (`fresh`). It is sent sequentially (`inTurn`) if the request that it replaces is.
   return balancerRootRequests(ctx).map(({ inTurn }, nth) => ({
     ...emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `application-${nth}` }),
     ...omitUndefined({ inTurn }),
@@ -41,6 +42,12 @@ export function emptyDirectChats(ctx: CheckContext, node: string): readonly Http
 
 const isServed = ({ http, verdict: failure }: RootRequest): boolean => http !== undefined && failure === undefined;
 
+/** Returns the HTTP status, or else the network error. A reset connection counts as a closed connection. */
+function statusOrNetworkError({ http, lost: networkError }: RootRequest): number | string | undefined {
+  if (http !== undefined) return http.status;
+  return networkError === 'reset' ? 'closed' : networkError;
+}
+
 /** Whether a balancer may produce this status or connection error on purpose, to close a path. */
 function mayBeDeliberate(outcome: number | string | undefined): boolean {
   if (typeof outcome !== 'number') return outcome === 'closed';
@@ -51,13 +58,11 @@ function mayBeDeliberate(outcome: number | string | undefined): boolean {
 export function* isRootClosed(ctx: CheckContext, viaBalancer: readonly RootRequest[], direct: readonly RootRequest[]): Judging<boolean> {
   if (!direct.some(isServed) || viaBalancer.some(isServed)) return false;
   if (areInterceptedByGateway(viaBalancer)) return true;
-  // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer. One empty chat decides: it reaches a node
-  // only if the balancer works. A reset connection counts as a closed one.
-  const outcomes = new Set(
-    viaBalancer.map(({ http, lost: networkError }) => http?.status ?? (networkError === 'reset' ? 'closed' : networkError)),
-  );
+  // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer.
+  const outcomes = new Set(viaBalancer.map(statusOrNetworkError));
   const [outcome] = outcomes;
   if (outcomes.size > 1 || !mayBeDeliberate(outcome)) return false;
+  // An empty chat decides. If a node's validation error comes back, the balancer works.
   const chats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx).slice(0, 1));
   return chats.some(({ http }) => http !== undefined && validationErrorSchema.safeParse(responseView(http).json).success);
 }

@@ -13,19 +13,21 @@ import { sqlRequest } from '../probes/sql.js';
 /** Builds the query for the columns of the tables that this tool depends on. AISBF stores no schema version, so the columns identify it. */
 export function columnsRequest(ctx: CheckContext): SqlRequest {
   const tables = Object.keys(ctx.contract.requiredColumns);
-  const selection = `table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name IN (${tables.map(() => '?').join(', ')})`;
+  const placeholders = tables.map(() => '?').join(', ');
+  const condition = `table_schema = DATABASE() AND table_name IN (${placeholders})`;
+  const selection = `table_name AS t, column_name AS c FROM information_schema.columns WHERE ${condition}`;
   const request = sqlRequest({
     title: 'columns of the tables the contract lives by',
-    // `gate --against` needs the name of the schema to see whether two clusters share it.
+    // The command `gate --against` compares two clusters. It needs the schema's name (`s`) to see whether they share a database.
     sql: `SELECT table_schema AS s, ${selection}`,
     params: tables,
-    // This is the statement of earlier versions. It still identifies the probe, so that stored records match.
+    // Stored runs identify this query by the statement in `asks`. Earlier versions sent that statement.
     asks: { sql: `SELECT ${selection}`, params: tables },
   });
   return { ...request, optionalColumns: ['s'] };
 }
 
-/** Returns the required columns that the query did not list, by table, or undefined if the query failed. Omits complete tables. */
+/** Returns the required columns that the query did not list, by table. Complete tables are left out. Returns undefined if the query failed. */
 function unlistedColumns(
   ctx: CheckContext,
   { outcome }: Observation,
@@ -48,10 +50,12 @@ export interface MissingColumns {
 }
 
 /**
- * Finds the required columns that the database lacks, once in a run. Returns undefined if the columns could not be listed. MySQL lists only
- * columns that the account may access, so unlisted ones are tried in a SELECT: its error shows whether they are missing or access is denied.
+ * Finds the required columns that the database lacks. Returns undefined if the columns could not be listed.
+ * MySQL lists only the columns that the account may access. So each unlisted column is tried in a SELECT. The error of that SELECT shows
+ * whether the column is missing or access is denied.
  */
 export const missingColumns = sharedAcrossCases(
+  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<MissingColumns | undefined> {
     const listing = yield* observe(columnsRequest(ctx));
@@ -64,8 +68,9 @@ export const missingColumns = sharedAcrossCases(
       const { question: request, outcome } = select;
       const failure = withoutResponse(request, outcome);
       if (failure === undefined) return [];
-      // Records of older versions lack the SELECT, and there an unlisted column counts as missing.
-      const isMissing = failure.data.because === 'not-asked' || isMissingTableOrColumnError(failure.data.message);
+      // Stored runs of earlier versions do not contain the SELECT. In their replay, every unlisted column counts as missing.
+      const wasNeverSent = failure.data.because === 'not-asked';
+      const isMissing = wasNeverSent || isMissingTableOrColumnError(failure.data.message);
       return [{ table, columns, failure, isMissing }];
     });
     const missing = failedSelects.filter(({ isMissing }) => isMissing);

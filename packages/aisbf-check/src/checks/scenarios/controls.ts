@@ -1,4 +1,4 @@
-import { groupBy } from 'es-toolkit';
+import { groupBy, partition } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -15,10 +15,12 @@ import { isIdentityRejected } from './identity-rejected.js';
 /** An identity, and the model name with which it calls a provider directly. */
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 
-const canCall = (ctx: CheckContext, { identity, model }: Caller): boolean =>
-  ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
+function canCall(ctx: CheckContext, { identity, model }: Caller): boolean {
+  const hasChatEndpoint = ctx.contract.chatTarget(model, identity) !== undefined;
+  return hasChatEndpoint && ctx.contract.serves(model, identity);
+}
 
-/** Indexes the declared direct callers by provider. It is cached, because every chat of a rotation needs it. */
+/** Returns the callers of the cluster file's direct routes, by provider. The result is cached, because every chat of a rotation needs it. */
 const declaredCallers = memoizePerObject((ctx: CheckContext): Readonly<Partial<Record<string, readonly Caller[]>>> => {
   const direct = routesExpectedToSucceed(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
@@ -34,19 +36,20 @@ const declaredCallers = memoizePerObject((ctx: CheckContext): Readonly<Partial<R
 /** Returns the possible callers of a member, best first: declared routes with the member's model, other declared routes, then any identity. */
 function rankedCallers(ctx: CheckContext, to: Destination, member: Member): readonly Caller[] {
   const model: ModelRef = { kind: 'provider', id: member.provider, model: member.model };
-  // A neighbour is another environment, where only the identity of its declared `probe` is valid.
+  // A neighbour is a node of another environment. Only the identity in its `probe` setting is valid on that node.
   if (to.kind === 'neighbour') {
     const probe = ctx.cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     return probe === undefined ? [] : [{ identity: probe.identity, model }];
   }
   const declared = declaredCallers(ctx)[member.provider] ?? [];
-  const modelRank = (caller: Caller): number => (caller.model.kind === 'provider' && caller.model.model === member.model ? 0 : 1);
+  const hasMembersModel = (caller: Caller): boolean => caller.model.kind === 'provider' && caller.model.model === member.model;
+  const [withMembersModel, withOtherModel] = partition(declared, hasMembersModel);
   const usersLast = ctx.cluster.identities.toSorted((a, b) => Number(a.kind === 'user') - Number(b.kind === 'user'));
-  return [...declared.toSorted((a, b) => modelRank(a) - modelRank(b)), ...usersLast.map((identity) => ({ identity, model }))];
+  return [...withMembersModel, ...withOtherModel, ...usersLast.map((identity) => ({ identity, model }))];
 }
 
 /** Builds the control chat for a member, with the best caller that the destination accepts. The list is empty if nobody can call it. */
-function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
+function* controlChatOf(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
   const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
   // If the destination rejects every caller, the best one is used anyway.
   let chosen = candidates[0];
@@ -68,6 +71,6 @@ export function* controlChatsFor(ctx: CheckContext, to: Destination, members: re
   // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
   const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));
   const firstMemberPerProvider = [...memberByProvider.values()].toReversed();
-  const chats = yield* together(firstMemberPerProvider.map((member) => controlOf(ctx, to, member)));
+  const chats = yield* together(firstMemberPerProvider.map((member) => controlChatOf(ctx, to, member)));
   return chats.flat();
 }

@@ -18,7 +18,7 @@ export const convergenceWindowMs = (ctx: CheckContext): number => settingsOf(ctx
 /** Returns why test changes are forbidden in this environment, or undefined. The permission to write is checked separately. */
 export function whyChangesAreForbidden(ctx: CheckContext): string | undefined {
   const { environment } = ctx.cluster;
-  // Under the write rules of earlier versions (`legacyWrites`), only the exact name counts as production.
+  // `legacyWrites` selects the rule of earlier versions, in which only the exact name counts as production.
   const isProduction = ctx.legacyWrites ? environment.toLowerCase() === 'production' : isProductionName(environment);
   if (!isProduction || settingsOf(ctx).inProduction) return undefined;
   return `changes are tried in labs and staging only, and this environment is called ${environment} (convergence.inProduction: true lifts that)`;

@@ -16,16 +16,19 @@ export interface DeliveryKind {
 }
 
 /**
- * A long response is provoked by an invalid chat with padding, which the node repeats 3 times in its error. The small padding passes
- * firewalls that inspect 8 kB. The large one yields more than the 64 kB that proxies buffer.
+ * To get a long response, the test sends an invalid chat with padding. The node repeats the padding 3 times in its error message.
+ * This amount of padding still passes a firewall that inspects up to 8 kB.
  */
 export const PADDING_BYTES = 3000;
+/** This padding makes the response longer than the 64 kB that proxies buffer. */
 const LARGE_PADDING_BYTES = 24_000;
 /** A single response may be truncated by a restart, so a failure must repeat. */
 const ATTEMPTS = 3;
+/** The number of variants that {@link variantsFor} returns at most. */
 const MAX_VARIANTS = 3;
 /** Each attempt sends the request under test and a control, which is the same request without compression or padding. */
 const REQUESTS_PER_ATTEMPT = 2;
+/** The maximum number of requests that the test sends to one destination. */
 export const DELIVERY_REQUESTS = MAX_VARIANTS * REQUESTS_PER_ATTEMPT * ATTEMPTS;
 
 /** One kind of response to test, and the code that is reported if it is unreadable. */
@@ -56,7 +59,8 @@ function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[]
   });
   const [caller] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
   if (caller === undefined) return [compressed(root)];
-  const [bearer, path] = [asIdentity(caller.id), ctx.contract.chatPath(caller.username)];
+  const bearer = asIdentity(caller.id);
+  const path = ctx.contract.chatPath(caller.username);
   const acceptsLargeBody = target.kind === 'balancer' && (ctx.cluster.entry?.maxBodyBytes ?? 0) >= 2 * LARGE_PADDING_BYTES;
   const long = (bytes: number) => (to: Destination) => longResponseRequest(to, bearer, path, bytes);
   return [
@@ -70,7 +74,7 @@ function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[]
   ];
 }
 
-/** Returns the requests that are sent if nothing fails. */
+/** Returns the first attempt of each variant. No other request is sent if all of these succeed. */
 export const deliveryRequests = (ctx: CheckContext, to: Destination): readonly HttpRequest[] =>
   variantsFor(ctx, to).map(({ request }) => ({ ...request(to), isOptional: true }));
 
@@ -91,7 +95,7 @@ function* send(request: HttpRequest): Judging<Exchange> {
 
 const isReadable = ({ http }: Exchange): boolean => http !== undefined && (http.truncated || responseView(http).json !== undefined);
 
-/** Returns a failure if every attempt is unreadable while its control is readable, and the nodes behind a balancer are ruled out. */
+/** Returns a failure if every attempt is unreadable while its control is readable. A balancer fails only if its nodes are not the cause. */
 function* judgeVariant(
   { code, request, control }: Variant,
   to: Destination,

@@ -10,7 +10,7 @@ import { sendAndClassifyChat } from './chat-targets.js';
 import { controlChatsFor } from './controls.js';
 import type { RouteProviders } from './members.js';
 
-// Finds out why AISBF has disabled a provider. Each `yield*` sends probes (requests to the cluster) and waits for their responses.
+// Finds out why AISBF has disabled a provider. Each `yield*` sends requests to the cluster and waits for their responses.
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
 export interface DisabledProvider {
@@ -42,29 +42,32 @@ export function whyDisabled(
   responses: Pick<Responses, 'get'>,
 ): DisabledProvider {
   const { provider = '' } = chat.factors;
-  // A user's provider appears in `providers` as `user/<name>/<id>`, so only a global provider matches here.
-  const isGlobal = chat.chat?.providers?.includes(provider) === true;
-  const responseTo = (read: ReadRequest | undefined) => {
+  // A global provider is listed by its plain id. A user's provider is listed as `user/<name>/<id>`.
+  const calledProviders = chat.chat?.providers ?? [];
+  const isGlobal = calledProviders.includes(provider);
+  const responseToRead = (read: ReadRequest | undefined) => {
     const outcome = read && responses.get(read.key)?.outcome;
     return outcome?.kind === 'answered' ? outcome.answer : undefined;
   };
-  const rowIn = (read: ReadRequest | undefined) => {
-    const response = responseTo(read);
+  const providerRowIn = (read: ReadRequest | undefined) => {
+    const response = responseToRead(read);
     const rows = response?.kind === 'sql' ? response.rows : [];
+    // The row of a global provider has no user.
     return rows.find((row) => row['provider_id'] === provider && (row['user_id'] === null) === isGlobal);
   };
   const { switches, limits, cooldown } = readsFor(ctx, provider);
-  if (rowIn(switches) !== undefined)
+  if (providerRowIn(switches) !== undefined)
     return {
       by: 'hand',
       facts: [`MySQL: provider_manual_disabled has a row for ${provider}, ${isGlobal ? 'for all users' : 'for its owner'}`],
     };
   if (code === 'manually-disabled') return { by: 'hand', facts: [] };
-  const until = new Date(1000 * Number(rowIn(limits)?.['disabled_until']));
+  // The date is invalid if no row of a usage limit exists.
+  const until = new Date(1000 * Number(providerRowIn(limits)?.['disabled_until']));
   if (!Number.isNaN(until.getTime()))
     return { by: 'usage-limit', facts: [`MySQL: provider_disabled_state disables ${provider} until ${until.toISOString()}`] };
   if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [] };
-  const cooldownResponse = responseTo(cooldown);
+  const cooldownResponse = responseToRead(cooldown);
   const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
   if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
   return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [] };
@@ -85,9 +88,9 @@ export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<D
 }
 
 /**
- * Sends a control chat (a direct chat that shows whether a provider works) to each member of a route, and returns the providers that the
- * route can reach. A node skips members that are disabled manually or do not exist, so those are left out. A provider in cooldown still
- * counts, because its cooldown may end at any moment.
+ * Returns the providers that a route can reach. To find out, it sends a direct chat (a "control") to each provider of the route.
+ * A node skips providers that are disabled manually or do not exist, so these providers are left out.
+ * A provider in cooldown is included, because its cooldown may end at any moment.
  */
 export function* reachableProviders(
   ctx: CheckContext,

@@ -43,8 +43,8 @@ export function worstOf(attempts: readonly Attempt<unknown>[]): ProbeResult | un
 }
 
 /**
- * Returns the first declared global identity that this node accepts. If it accepts none, the test case ends: as a failure if the node does
- * not respond or another node accepts one, otherwise as not evaluated.
+ * Returns the first declared global identity that this node accepts. If the node accepts none, the test case ends early.
+ * The test case fails if the node does not respond, or if another node accepts a global identity. Otherwise it is not evaluated.
  */
 export const acceptedGlobal = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<Reading<string>> {
   const globals = globalIdentities(ctx.cluster);
@@ -56,12 +56,12 @@ export const acceptedGlobal = sharedAcrossCases(nameAsKey, function* (ctx, node:
     const acceptedProbes = globalProbes(ctx, node).filter((_, index) => index === acceptedIndex);
     return { value: identity.id, evidence: acceptedProbes.map(({ key }) => key) };
   }
-  const result = worstOf(attempts);
-  if (result !== undefined && result.code !== 'refused') end(result);
-  const others = probedNodes(ctx.cluster).filter(({ id }) => id !== node);
-  const elsewhere = yield* together(others.map(({ id }) => tryGlobalTokens(ctx, id)));
-  if (result !== undefined && elsewhere.flat().some(({ kind }) => kind === 'value')) end(result);
-  return end(needMissing('a global identity that is accepted', 'no node accepts a declared global identity', result?.evidence ?? []));
+  const worstResult = worstOf(attempts);
+  if (worstResult !== undefined && worstResult.code !== 'refused') end(worstResult);
+  const otherNodes = probedNodes(ctx.cluster).filter(({ id }) => id !== node);
+  const attemptsOnOtherNodes = yield* together(otherNodes.map(({ id }) => tryGlobalTokens(ctx, id)));
+  if (worstResult !== undefined && attemptsOnOtherNodes.flat().some(({ kind }) => kind === 'value')) end(worstResult);
+  return end(needMissing('a global identity that is accepted', 'no node accepts a declared global identity', worstResult?.evidence ?? []));
 });
 
 /** Returns the credentials for an endpoint of a node: none if it is public, otherwise the first global identity that the node accepts. */

@@ -26,23 +26,23 @@ const MIN_REQUESTS_PER_TOKEN = 4;
 const QUERY_DIGEST_LENGTH = 12;
 
 /**
- * Builds `GET /` requests through the balancer that each look like a different client: the query, the forwarded address and, if possible,
- * the source address differ. They use the declared tokens, because brute-force protection would count made-up tokens as guesses.
+ * Builds `GET /` requests through the balancer that each look like a different client. They differ in the query, the forwarded address and,
+ * if possible, the source address. They use the declared tokens, because brute-force protection would count made-up tokens as guesses.
  */
 export const freshClientRoots = memoizePerObject((ctx: CheckContext): readonly HttpRequest[] => {
-  const length = requestsToReachAllNodes(probedNodes(ctx.cluster).length);
-  const callers = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)].slice(0, Math.floor(length / MIN_REQUESTS_PER_TOKEN));
-  return Array.from({ length }, (_, nth): HttpRequest => {
+  const requestCount = requestsToReachAllNodes(probedNodes(ctx.cluster).length);
+  const maxCallers = Math.floor(requestCount / MIN_REQUESTS_PER_TOKEN);
+  const callers = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)].slice(0, maxCallers);
+  return Array.from({ length: requestCount }, (_, nth): HttpRequest => {
     const name = `client-${nth + 1}`;
-    const caller = callers[Math.floor((nth * callers.length) / length)];
+    // Each caller sends an equal share of consecutive requests.
+    const caller = callers[Math.floor((nth * callers.length) / requestCount)];
     const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([ctx.seed, name], QUERY_DIGEST_LENGTH)}`;
-    // Stored records identify this request by a key that was built with a made-up token. So build that key first, then swap the token.
+    // The key of a request depends on its token, and stored runs hold the key for a made-up (`ephemeral`) token.
+    // So the request is built with a made-up token first, and the real token is put in afterwards.
     const keyedRequest = getRequest(ctx, { to: { kind: 'balancer' }, bearer: { kind: 'ephemeral', name }, path, fresh: true, nth: name });
-    return fromClientAddress(
-      { ...keyedRequest, bearer: caller === undefined ? asNobody : asIdentity(caller.id) },
-      fakeClientAddress(name),
-      nth,
-    );
+    const bearer = caller === undefined ? asNobody : asIdentity(caller.id);
+    return fromClientAddress({ ...keyedRequest, bearer }, fakeClientAddress(name), nth);
   });
 });
 
@@ -79,8 +79,9 @@ export const probeAsFreshClients = sharedAcrossCases(
   // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {
-    const traffic = yield* sendRootTraffic(ctx, undefined);
-    const requests = traffic.closedRoot === undefined ? freshClientRoots(ctx) : freshClientChats(ctx);
-    return withServingNodes(traffic.prints, yield* sendRootRequests(ctx, requests));
+    const { closedRoot, prints: nodeFingerprints } = yield* sendRootTraffic(ctx, undefined);
+    const exposesRoot = closedRoot === undefined;
+    const requests = exposesRoot ? freshClientRoots(ctx) : freshClientChats(ctx);
+    return withServingNodes(nodeFingerprints, yield* sendRootRequests(ctx, requests));
   },
 );

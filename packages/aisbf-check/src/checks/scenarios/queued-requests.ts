@@ -1,6 +1,6 @@
-// Filters out slow responses that this run caused itself. An AISBF node serves all requests in one event loop, so a cheap request waits
-// while the node hashes a password or builds a listing for this run. Such a delay says nothing about the node, and confirming it would cost
-// a healthy cluster 5 s and hundreds of requests. An exchange is a request with its response. Control nodes are the nodes used for comparison.
+// Filters out slow responses that this run caused itself. An AISBF node serves all requests in one event loop. So a cheap request waits
+// while the node hashes a password or builds a listing for this run. Such a delay says nothing about the node, and investigating it would
+// cost 5 s and hundreds of requests.
 
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
@@ -9,7 +9,7 @@ import { overlaps, overlapsOrJustPrecedes } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
 import type { CheckContext } from '../core/check.js';
 
-/** A response that takes less than this multiple of what the same work takes on other nodes is not delayed by its node. */
+/** A delay counts as queueing if it is below this multiple of the time that the blocking request takes on other nodes. */
 const MAX_FACTOR_OVER_CONTROLS = 2;
 
 /** Returns a key that is equal for requests with the same method, path and identity, whatever their destination. */
@@ -23,9 +23,12 @@ export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[])
   return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlaps(login, exchange)) ?? false;
 }
 
-/** Returns a function that looks up how long a control node took, at most, for the same kind of request. Concurrent requests are preferred. */
-function durationsOn(control: readonly Exchange[]): (exchange: Exchange) => number {
-  const byKind = groupBy(control, requestKindOf);
+/**
+ * Returns a function that looks up how long another node took, at most, for the same kind of request.
+ * If that node handled such requests at about the same time, only these requests count.
+ */
+function durationsOn(otherNodeExchanges: readonly Exchange[]): (exchange: Exchange) => number {
+  const byKind = groupBy(otherNodeExchanges, requestKindOf);
   return (exchange) => {
     const same = byKind[requestKindOf(exchange)] ?? [];
     const concurrent = same.filter((other) => overlapsOrJustPrecedes(exchange, other));
@@ -35,24 +38,25 @@ function durationsOn(control: readonly Exchange[]): (exchange: Exchange) => numb
 }
 
 /**
- * Removes the slow requests whose delay this run caused: they overlapped a login, or a request that is about as slow on every control node.
- * @param exchanges the requests to one node
- * @param controls the requests to each of the nodes that it is compared with
+ * Removes the slow requests whose delay this run caused. Such a request overlapped a login, or overlapped a request that is about as slow
+ * on every other node.
+ * @param exchanges the requests to one node, with their responses
+ * @param exchangesOfOtherNodes the requests to the nodes that serve as a comparison, one list for each node
  */
 export function withoutQueuedRequests(
   ctx: CheckContext,
   exchanges: readonly Exchange[],
-  controls: readonly (readonly Exchange[])[],
+  exchangesOfOtherNodes: readonly (readonly Exchange[])[],
 ): readonly Exchange[] {
-  if (controls.length === 0) return exchanges;
+  if (exchangesOfOtherNodes.length === 0) return exchanges;
   // A chat is slow because it waits for its provider, which need not block the node.
   const reads = exchanges.filter(({ request }) => request.chat === undefined);
   const isDuringLogin = overlapsLogin(ctx, reads);
-  const controlDurations = controls.map(durationsOn);
+  const durationsOnOtherNodes = exchangesOfOtherNodes.map(durationsOn);
   const wasQueued = (slow: Exchange): boolean => {
     if (isDuringLogin(slow)) return true;
     const inFlight = reads.filter((read) => overlaps(read, slow));
-    return controlDurations.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
+    return durationsOnOtherNodes.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
   };
   return exchanges.filter((exchange) => {
     const isFast = exchange.tookMs < PAUSE_MS;

@@ -8,10 +8,10 @@ import { type Judging, observeAll } from '../core/judging.js';
 import { messagesOf } from '../probes/chat.js';
 import { mayRepeatReads } from './repeated-reads.js';
 
-// After one failed call to a provider, a node gets no more calls to it. That single failure may be caused by the provider or by this node's
-// link to it. Further calls through the other nodes show which of the two it is.
+// If a provider fails a call through a node, this run does not call that provider through that node again. The failure may lie with the
+// provider, or with the node's connection to the provider. Further calls through the other nodes show which is the case.
 
-/** A provider that fails 1 call in 5 passes 16 calls in only 3% of runs. */
+/** 16 calls are enough: if a provider fails 1 call in 5, at least one of them fails in 97% of runs. */
 const MAX_CALLS = 16;
 /** The pause before each repeated call. */
 const CALL_INTERVAL_MS = 200;
@@ -19,7 +19,7 @@ const CALL_INTERVAL_MS = 200;
 /** Returns the maximum number of completions that {@link repeatCalls} spends. */
 export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeatReads(ctx) ? MAX_CALLS : 0);
 
-/** Returns the node that a call passed through. An `Exchange` is a request with its response, and `reading` interprets that response. */
+/** Returns the node that a call passed through. `path` lists the components on the call's way. */
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
@@ -43,16 +43,16 @@ function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, 
 }
 
 /**
- * Repeats calls to a provider that failed through exactly one node, using the other nodes. It stops once a call has failed through another
- * node and a later call has completed. The diagnosis reads the responses from the run record.
+ * Finds a provider that failed through exactly one node, and calls it repeatedly through the other nodes. The calls stop early once one of
+ * them has failed and a later one has completed. Nothing is returned, because the diagnosis reads the responses from the stored run.
  */
 export function* repeatCalls(ctx: CheckContext, observations: readonly Observation[]): Judging<void> {
   if (!mayRepeatReads(ctx)) return;
-  const direct = httpExchanges(observations).filter(
+  const directCalls = httpExchanges(observations).filter(
     ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
   );
   const failingNodesIn = (calls: readonly Exchange[]) => uniq(calls.filter(isProvidersFailure).map(nodeOf));
-  const callsByProvider = Object.values(groupBy(direct, ({ request }) => String(request.chat?.providers)));
+  const callsByProvider = Object.values(groupBy(directCalls, ({ request }) => String(request.chat?.providers)));
   const suspectCalls = callsByProvider.find((calls) => failingNodesIn(calls).length === 1) ?? [];
   const [failingNode] = failingNodesIn(suspectCalls);
   const completed = suspectCalls.filter(
@@ -61,19 +61,19 @@ export function* repeatCalls(ctx: CheckContext, observations: readonly Observati
   const completedByNode = Object.values(groupBy(completed, (call) => nodeOf(call) ?? ''));
   // One completed call of each other node serves as the template for the repetitions through that node.
   let templates = completedByNode.flatMap((calls) => calls.slice(0, 1)).filter((call) => nodeOf(call) !== failingNode);
-  let hasFailed = false;
+  let hasRepetitionFailed = false;
   for (let nth = 0; nth < MAX_CALLS; nth += 1) {
     const template = templates[nth % templates.length];
     if (template === undefined) return;
     const [sent] = httpExchanges(yield* observeAll([repeatedChat(ctx, template.request, nth)]));
     if (sent?.http === undefined) return;
     if (isCompleted(sent)) {
-      if (hasFailed) return;
+      if (hasRepetitionFailed) return;
       continue;
     }
     if (!isProvidersFailure(sent)) return;
     // This node has now had its one failed call, so it gets no more.
-    hasFailed = true;
+    hasRepetitionFailed = true;
     templates = templates.filter((call) => call !== template);
   }
 }

@@ -4,7 +4,7 @@ import type { HttpResponse } from '../../model/observation.js';
 
 /** The evidence of which node served a request through the balancer. */
 export interface Origin {
-  /** The node, identified by the balancer's header or by a response that only this node returns (`effect`). */
+  /** The node that served the request. `by` says what identified it: the balancer's `header`, or a response unique to it (`effect`). */
   readonly served?: { readonly node: string; readonly by: 'header' | 'effect' };
   /** True if the responses of all nodes are known and this response matches none of them. */
   readonly isForeign: boolean;
@@ -32,8 +32,8 @@ export function fingerprintsOf(responses: ReadonlyMap<string, readonly HttpRespo
   const nodes = new Map<string, string[]>();
   let stableNodes = 0;
   for (const [node, nodeResponses] of responses) {
-    const [fingerprint, another] = new Set(nodeResponses.map(fingerprintOf));
-    if (fingerprint === undefined || another !== undefined) continue;
+    const [fingerprint, differentFingerprint] = new Set(nodeResponses.map(fingerprintOf));
+    if (fingerprint === undefined || differentFingerprint !== undefined) continue;
     stableNodes += 1;
     const alike = nodes.get(fingerprint);
     if (alike === undefined) nodes.set(fingerprint, [node]);

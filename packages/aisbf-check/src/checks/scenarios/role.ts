@@ -30,13 +30,13 @@ function rootListing(json: unknown): RootListing {
   return { has: ({ kind, id }) => lists[kind]?.includes(id) ?? false };
 }
 
-const UNKNOWN_ROUTE: readonly string[] = ['route-unknown', 'provider-unknown'];
+const UNKNOWN_ROUTE_CODES: readonly string[] = ['route-unknown', 'provider-unknown'];
 
 /** Whether the role may explain a failure: AISBF responds "unknown route" when a user who is no administrator calls a global route. */
 function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
   const isOrdinaryUser = identity.kind === 'user' && identity.role !== 'admin';
   const isGlobalRoute = !model.kind.startsWith('user-');
-  return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE.includes(result.code);
+  return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE_CODES.includes(result.code);
 }
 
 /** Returns the first of these nodes whose root page lists the route. */
@@ -64,15 +64,15 @@ function* completesAnywhere(ctx: CheckContext, chat: Chat): Judging<boolean> {
 
 /** Whether another identity of the route can call it. A user without a declared role may be an administrator, which only a chat shows. */
 function* hasOtherCaller(ctx: CheckContext, route: Route, chat: Chat): Judging<boolean> {
-  const others = route.identities.filter((id) => id !== chat.identity.id).flatMap((id) => identityOf(ctx.cluster, id) ?? []);
-  if (others.some(mayUseGlobalRoutes)) return true;
-  return (yield* together(others.map((identity) => completesAnywhere(ctx, { ...chat, identity })))).includes(true);
+  const otherIdentities = route.identities.filter((id) => id !== chat.identity.id).flatMap((id) => identityOf(ctx.cluster, id) ?? []);
+  if (otherIdentities.some(mayUseGlobalRoutes)) return true;
+  return (yield* together(otherIdentities.map((identity) => completesAnywhere(ctx, { ...chat, identity })))).includes(true);
 }
 
 /**
  * Explains a failed chat by a missing role: the global route exists, but every node denies it to this user. Returns undefined if the chat
- * failed for another reason. The result is a failure if the route lists this user or none of its identities can call it. Otherwise the test
- * case is not evaluated.
+ * failed for another reason.
+ * The test case fails if the route explicitly lists this user, or if no identity of the route can call it. Otherwise it is not evaluated.
  */
 export function* explainByMissingRole(
   ctx: CheckContext,

@@ -17,27 +17,27 @@ export interface RootTraffic {
   readonly sent: readonly RootRequest[];
   /** The requests through the balancer, except those that were skipped or failed on this machine. */
   readonly balanced: readonly BalancedRequest[];
-  /** The direct requests by node: first the one that all checks share, then those on new connections. */
+  /** The direct requests by node. The first request of a node is shared by all checks, and the further requests use new connections. */
   readonly direct: ReadonlyMap<string, readonly RootRequest[]>;
   /** The nodes whose response differs from that of every other node. */
   readonly unique: ReadonlySet<string>;
   /**
-   * Upstream names (the balancer's names for its backends) that are not in the cluster file but may be aliases of its nodes. They are no
-   * fault: they only show that a node's `upstream` key is missing from the file.
+   * The balancer's names for backends (upstreams) that may be aliases of declared nodes. Such a name is no fault. It only shows that the
+   * cluster file lacks the `upstream` key of a node.
    */
   readonly maybeNodes: ReadonlySet<string>;
   /** The fingerprints of the nodes' responses. */
   readonly prints: ResponseFingerprints;
-  /** The balancer's response if it does not expose the root. The other fields then describe empty chats, or are empty if no identity may chat. */
+  /**
+   * The balancer's response to `GET /`, if the balancer does not expose that page. Empty chats are then sent through the balancer instead,
+   * provided that an identity may chat.
+   */
   readonly closedRoot?: RootRequest;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
-/**
- * Returns the unknown upstream names that may be aliases of nodes. If the balancer named no known node, every unknown name may be an alias.
- * Otherwise only the names with correct responses may be, and only if there are no more unknown names than nodes that were never named.
- */
+/** Returns the unknown upstream names that may be aliases of declared nodes. */
 function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedRequest[]): ReadonlySet<string> {
   const unknownUpstreams = balanced.flatMap(({ http, verdict: problem, isForeign }) => {
     const upstream = http?.servedBy;
@@ -46,31 +46,32 @@ function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedReque
   });
   const names = new Set(unknownUpstreams.map(({ name }) => name));
   const seenNodes = new Set(balanced.flatMap(({ http }) => http?.servedBy?.node ?? []));
-  // If no name belongs to a node, the balancer has its own names for them: containers, pods or hashes.
+  // The balancer never named a declared node, so it has its own names for the nodes: containers, pods or hashes.
   if (seenNodes.size === 0) return names;
+  // Otherwise a name can only be the alias of a node that was never named, and only if its responses are correct.
   const unseenNodes = probedNodes(ctx.cluster).filter(({ id }) => !seenNodes.has(id));
   if (names.size > unseenNodes.length) return NONE;
   for (const { name, isBad } of unknownUpstreams) if (isBad) names.delete(name);
   return names;
 }
 
-/** Adds to each request which node served it, and drops the requests that are no evidence about the balancer. */
-export const withServingNodes = (prints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
+/** Adds the serving node to each request. Requests that were skipped or failed on this machine are dropped. */
+export const withServingNodes = (fingerprints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
   sent.filter(isEvidenceOfTarget).map((request) => {
-    const origin = request.http === undefined ? { isForeign: false } : originOf(prints, request.http);
+    const origin = request.http === undefined ? { isForeign: false } : originOf(fingerprints, request.http);
     return { ...request, ...origin };
   });
 
 const fingerprintsFrom = (direct: RootTraffic['direct']): ResponseFingerprints =>
   fingerprintsOf(new Map([...direct].map(([node, requests]) => [node, requests.flatMap(({ http }) => http ?? [])])));
 
-/** Collects the traffic with empty chats instead of `GET /`. The direct failure rate of the nodes still comes from their root requests. */
-function* chatTraffic(ctx: CheckContext, nodes: readonly string[], roots: RootTraffic['direct']): Judging<RootTraffic> {
+/** Collects the traffic with empty chats instead of `GET /`. The field `direct` keeps the `GET /` requests, for the nodes' failure rate. */
+function* chatTraffic(ctx: CheckContext, nodes: readonly string[], directRoots: RootTraffic['direct']): Judging<RootTraffic> {
   const sent = yield* sendRootRequests(ctx, emptyBalancerChats(ctx));
   const chats = yield* together(nodes.map((node) => sendRootRequests(ctx, emptyDirectChats(ctx, node))));
   const prints = fingerprintsFrom(new Map(nodes.map((node, index) => [node, chats[index] ?? []])));
   const balanced = withServingNodes(prints, sent);
-  return { sent, balanced, direct: roots, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
+  return { sent, balanced, direct: directRoots, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
 }
 
 /** Sends `GET /` through the balancer often enough to reach every node, and also to each node directly. All checks share the result. */
@@ -91,14 +92,14 @@ export const sendRootTraffic = sharedAcrossCases(
     const closedRoot = isRootHidden ? balanced[0] : undefined;
     if (closedRoot !== undefined) {
       const chats = yield* chatTraffic(ctx, nodes, direct);
-      // Fall back to the root requests if the chats could not be sent. Records of earlier versions have no such chats.
+      // If the chats could not be sent, the `GET /` requests are used after all. Stored runs of earlier versions have no such chats.
       if (chats.sent.length === 0 || chats.sent.some(isEvidenceOfTarget)) return { ...chats, closedRoot };
     }
     return { sent, balanced, direct, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
   },
 );
 
-/** Returns {@link RootTraffic.maybeNodes} from the requests that other checks have sent. It sends nothing itself. */
+/** Returns the upstream names that may be aliases of nodes. It sends nothing, and uses only the responses that other checks have received. */
 export const knownMaybeNodes = (ctx: CheckContext): Judging<ReadonlySet<string>> =>
   fromExistingResponses(ctx, function* (readOnlyCtx) {
     return (yield* sendRootTraffic(readOnlyCtx, undefined)).maybeNodes;

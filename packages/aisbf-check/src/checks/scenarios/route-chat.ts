@@ -48,7 +48,7 @@ export const destinationOf = (testCase: TestCase): Destination =>
   testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
 /** Returns the providers of the chat's model according to each node that the test case may reach. Unreadable listings are left out. */
-function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
+function* providerListingsOf(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
   const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
   const listings = yield* together(nodes.map((node) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
   return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
@@ -57,19 +57,22 @@ function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model
 /** Returns the providers that may write an autoselect's response. A provider that it calls only to choose a model is not among them. */
 function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
   if (chat.model.kind !== 'autoselect') return {};
-  const members = yield* membersBehind(ctx, testCase, chat);
-  return { responders: uniq(members.flatMap(({ responders = [] }) => responders)).toSorted() };
+  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  return { responders: uniq(listings.flatMap(({ responders = [] }) => responders)).toSorted() };
 }
 
 /** Returns the provider, or the candidate providers, of a test case as `Factors`: the properties by which the diagnosis groups results. */
 export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
   const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
-  const members = yield* membersBehind(ctx, testCase, chat);
-  return members.length === 0 ? {} : { candidates: uniq(members.flatMap(({ providers }) => providers)).toSorted() };
+  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  return listings.length === 0 ? {} : { candidates: uniq(listings.flatMap(({ providers }) => providers)).toSorted() };
 }
 
-/** Sends the chat of a route. If a stream could put a provider into cooldown, it is sent without streaming; the check `streaming` reports that. */
+/**
+ * Sends the chat of a route. If a stream could put a provider into cooldown, the chat is sent without streaming.
+ * The check `streaming` reports the skipped stream.
+ */
 function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: RouteAndChat): Judging<HttpRequest> {
   const to = destinationOf(testCase);
   const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
@@ -78,8 +81,12 @@ function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }:
   return yield* chatWithinTimeout(ctx, route, chat, first);
 }
 
-/** If the chat was skipped on every node for a missing key in the cluster file, returns that result for the balancer's test case too. */
-function* undeclaredOnNodes(ctx: CheckContext, testCase: TestCase, result: TestResult): Judging<TestResult<ChatKind> | undefined> {
+/** Returns the nodes' result for the balancer's test case too, if every node skipped the chat because the cluster file lacks a key. */
+function* missingSettingResultOfNodes(
+  ctx: CheckContext,
+  testCase: TestCase,
+  result: TestResult,
+): Judging<TestResult<ChatKind> | undefined> {
   if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
   const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...testCase, node: id, entry: 'direct' })));
   return direct.every(({ verdict }) => isSkippedForMissingSetting(verdict)) ? direct[0]?.verdict : undefined;
@@ -96,33 +103,33 @@ export interface RouteChat {
 }
 
 function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
-  const subject = routeAndChatOf(ctx, testCase);
-  if (subject === undefined)
+  const routeAndChat = routeAndChatOf(ctx, testCase);
+  if (routeAndChat === undefined)
     return { verdict: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
-  const { chat, route } = subject;
-  const factors = yield* chatFactors(ctx, testCase, subject);
+  const { chat, route } = routeAndChat;
+  const factors = yield* chatFactors(ctx, testCase, routeAndChat);
   const { provider, candidates } = factors;
   const data = {
     kind: kindOf(chat.model),
     ...omitUndefined({ provider, candidates }),
     ...(yield* respondersOf(ctx, testCase, chat)),
   };
-  const sending = yield* attempt(send(ctx, testCase, subject));
+  const sending = yield* attempt(send(ctx, testCase, routeAndChat));
   if (sending.kind === 'ended') return { verdict: { ...withData<ChatKind>(sending.verdict, data), factors } };
   const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
   const destination = destinationOf(testCase);
   const isStream = request.chat?.stream === true;
   const result = yield* sendAndJudgeChat(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
-  // The diagnosis needs these reads to report who disabled the provider and until when.
+  // This reads MySQL and Redis, so that the diagnosis can later report why the provider is disabled and until when.
   if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
-  // The diagnosis needs the types of the providers to recognise a defect of the release.
+  // This reads the types of the providers, so that the diagnosis can later recognise a known defect of the AISBF release.
   const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
   if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
   const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
   if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
-  const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
-  if (undeclared !== undefined) return { verdict: { ...undeclared, factors }, sent };
+  const missingSettingResult = yield* missingSettingResultOfNodes(ctx, testCase, result);
+  if (missingSettingResult !== undefined) return { verdict: { ...missingSettingResult, factors }, sent };
   const destinationLabel = destination.kind === 'node' ? destination.id : 'the balancer';
   const reason = `${route.id} as ${chat.identity.id} through ${destinationLabel}: ${result.reason}`;
   return { verdict: { ...result, reason, factors }, sent };

@@ -20,8 +20,9 @@ export interface LimitKind {
   readonly code: 'too-slow' | 'too-expensive' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     readonly max: number;
-    /** The response time of the chat, and of its repetition. */
+    /** The response time of the chat. */
     readonly ms: number;
+    /** The response time of the chat's repetition. */
     readonly againMs: number;
     readonly tokens: number;
     /** The result code of the chat, if it did not pass. */
@@ -65,25 +66,25 @@ function* confirmResponse(
   { question: request, observation }: NonNullable<RouteChat['sent']>,
   maximum: number,
 ): Judging<Observation | undefined> {
-  const next = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
-  if (next === undefined) return undefined;
-  const second = yield* observe(next);
-  return parsedResponseOf(second)?.code === 'completed' ? second : undefined;
+  const repetitionRequest = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
+  if (repetitionRequest === undefined) return undefined;
+  const repetition = yield* observe(repetitionRequest);
+  return parsedResponseOf(repetition)?.code === 'completed' ? repetition : undefined;
 }
 
 /** Evaluates one test case: gets the route's chat and, if that chat passed, compares its response with the limit. */
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
-  const { verdict: chatOutcome, sent } = yield* judgeRouteChat(ctx, testCase);
-  if (chatOutcome.status === 'not-evaluated') return chatOutcome;
-  const { factors = {} } = chatOutcome;
+  const { verdict: chatResult, sent } = yield* judgeRouteChat(ctx, testCase);
+  if (chatResult.status === 'not-evaluated') return chatResult;
+  const { factors = {} } = chatResult;
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const maximum = limit.limitOf(route?.expect ?? { status: 200 });
   const meaning = sent === undefined ? undefined : parsedResponseOf(sent.observation);
-  if (chatOutcome.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
+  if (chatResult.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
     return {
-      ...needMissing('a chat that comes out as expected', chatOutcome.reason, chatOutcome.evidence, {
-        ...chatOutcome.data,
-        chat: chatOutcome.code,
+      ...needMissing('a chat that comes out as expected', chatResult.reason, chatResult.evidence, {
+        ...chatResult.data,
+        chat: chatResult.code,
       }),
       factors,
     };
@@ -91,12 +92,12 @@ function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): 
   const again = yield* confirmResponse(limit, sent, maximum);
   const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, maximum);
   const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
-  return { ...result, evidence, data: { ...chatOutcome.data, ...result.data }, factors };
+  return { ...result, evidence, data: { ...chatResult.data, ...result.data }, factors };
 }
 
 /**
- * Builds a check that compares each route's chat with a limit. The chats are those of the check `route-matrix`, which also reports a chat
- * that fails altogether, so that one cause fails only one check.
+ * Builds a check that compares each route's chat with a limit. It reuses the chats of the check `route-matrix`.
+ * A chat that fails altogether is reported only by `route-matrix`, so that one cause does not fail several checks.
  */
 export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
   const routesWithLimit = (ctx: CheckContext) => ctx.cluster.routes.filter(({ expect }) => limit.limitOf(expect) !== undefined);
@@ -112,9 +113,11 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     },
     // The permission `spends` allows requests that cost money.
     needs: () => [['spends']],
-    // The test cases. Each is one chat (`isChatOfEach`), so a small budget may skip some.
+    // `cells` lists the test cases.
     cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
+    // Each test case is one chat, so a small budget may skip some test cases.
     isChatOfEach: true,
+    // The upper bound of a test case's cost: first in total, then split into parts that test cases may share.
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
     worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
     // `route-matrix` sends the same requests, so a plan counts them once.

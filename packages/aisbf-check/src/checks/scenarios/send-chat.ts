@@ -20,10 +20,10 @@ import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
-// Sends chats without putting a failing provider into cooldown, which would affect real users. A chat's "targets" (also called `ways`) are
-// the pairs of path and model name that may serve it. A neighbour is a node of another environment.
+// Sends chats without putting a failing provider into cooldown, which would affect real users.
+// A chat's "targets" are the pairs of path and model name that may serve it. Some imported names call a target a `way`.
 
-/** Swaps in the identity that is assigned to call this route on this node. Such an assignment exists only if the budget is small. */
+/** With a small budget, only one assigned identity calls a route on a node. Returns the chat with that identity, if one is assigned. */
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
   const { cluster, soleCallers } = ctx;
   if (soleCallers === undefined) return chat;
@@ -32,7 +32,8 @@ function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
     ({ identities, expect }) =>
       identities.includes(chat.identity.id) && isStream(expect.streaming) === isStream(chat.stream) && expect.prompt === chat.routePrompt,
   );
-  const caller = identityOf(cluster, soleCallers.get(soleCallerKey(node, route?.id ?? '')) ?? '');
+  const assignedId = soleCallers.get(soleCallerKey(node, route?.id ?? ''));
+  const caller = identityOf(cluster, assignedId ?? '');
   return caller === undefined ? chat : { ...chat, identity: caller };
 }
 
@@ -42,17 +43,17 @@ interface AddressedChat {
 }
 
 /** Returns a cache key that is equal for equal chats. */
-const chatName = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
+const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
   JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
-const addressedChatName = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatName(chat)]);
+const addressedChatCacheKey = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatCacheKey(chat)]);
 
-/** Names the group of chats that reach the same unknown providers. All identities share a global route, but each user's routes are separate. */
+/** Returns a name that is equal for chats with the same providers. All identities share a global route, but each user's routes are separate. */
 export function providerGroupNameOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): string {
   const ownerPrefix = model.kind.startsWith('user-') ? `${identity.username ?? identity.id}'s ` : '';
   return `${ownerPrefix}${modelName(model)}`;
 }
 
-/** Returns a result if the release has no endpoint for this chat, otherwise undefined. */
+/** Returns a "skipped" result if the AISBF release has no endpoint for this chat, otherwise undefined. */
 export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
   return skippedForMissingSetting(
@@ -62,8 +63,8 @@ export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat
 }
 
 /**
- * Returns a function that builds the request for a destination and a target. If `providers` is unknown, the request names its group as
- * `sentinel`, and the runner sends the chats of that group one at a time.
+ * Returns a function that builds the request for a destination and a target. If the providers are unknown, the request gets a group name
+ * in the field `sentinel`. The runner sends the chats of such a group one at a time.
  */
 const requestBuilder =
   (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
@@ -79,9 +80,9 @@ const targetCache = memoizePerObject((_ctx: CheckContext) => new Map<string, rea
 /** Returns the targets of a chat. They are cached, because callers compare them with `===`. */
 function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
   const cache = targetCache(ctx);
-  const name = chatName(chat);
-  const targets = cache.get(name) ?? ctx.contract.chatWays(chat.model, chat.identity);
-  cache.set(name, targets);
+  const cacheKey = chatCacheKey(chat);
+  const targets = cache.get(cacheKey) ?? ctx.contract.chatWays(chat.model, chat.identity);
+  cache.set(cacheKey, targets);
   return targets;
 }
 
@@ -95,17 +96,17 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
 }
 
 /** Sends control chats (direct chats that show whether each provider works), and returns the providers that the chat can reach. */
-function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, members: RouteProviders): Judging<readonly string[]> {
-  if (!isDirect(chat)) return yield* reachableProviders(ctx, to, members);
-  if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, members.members));
-  return members.providers;
+function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
+  if (!isDirect(chat)) return yield* reachableProviders(ctx, to, routeProviders);
+  if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, routeProviders.members));
+  return routeProviders.providers;
 }
 
 /** Returns the providers that a chat may reach, or undefined if they are unknown. Ends the test case if the destination does not respond. */
 function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judging<readonly string[] | undefined> {
-  const members = yield* attempt(fetchRouteProviders(ctx, to, chat.model, chat.identity));
-  if (members.kind === 'ended' && members.verdict.code === 'no-answer') end(members.verdict);
-  const providers = members.kind === 'value' ? yield* sendControls(ctx, { to, chat }, members.value) : undefined;
+  const listing = yield* attempt(fetchRouteProviders(ctx, to, chat.model, chat.identity));
+  if (listing.kind === 'ended' && listing.verdict.code === 'no-answer') end(listing.verdict);
+  const providers = listing.kind === 'value' ? yield* sendControls(ctx, { to, chat }, listing.value) : undefined;
   // A caller that the node rejects reaches no provider, whatever the listings say.
   if (yield* isIdentityRejected(ctx, to, chat.identity)) return [];
   return providers;
@@ -119,11 +120,11 @@ export interface PreparedChat {
 }
 
 /**
- * Prepares a chat through a node or a neighbour, so that it cannot put a failing provider into cooldown. A rotation, an autoselect or a
- * stream first needs direct control chats to its providers on the same node, or the runner does not send it. If the providers are unknown,
- * one node goes first ({@link waitForSentinel}). Ends the test case if the chat cannot or must not be sent.
+ * Prepares a chat so that it cannot put a failing provider into cooldown. Ends the test case if the chat cannot or must not be sent.
+ * - Before a rotation, an autoselect or a stream, each of its providers is tested with a control chat on the same node.
+ * - If the providers are unknown, a single node gets the chat before all other nodes.
  */
-export const prepareChat = sharedAcrossCases(addressedChatName, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
+export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
   const impossibleResult = whyChatIsImpossible(ctx, chat);
   if (impossibleResult !== undefined) end(impossibleResult);
@@ -137,7 +138,7 @@ export const prepareChat = sharedAcrossCases(addressedChatName, function* (ctx, 
 });
 
 /** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
-export const tryChat = sharedAcrossCases(addressedChatName, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
+export const tryChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
   const { buildRequest, ways } = yield* prepareChat(ctx, sending);
   return (yield* tryChatTargets(sending.to, ways, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
 });
@@ -146,16 +147,17 @@ const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
   together(probedNodes(ctx.cluster).map(({ id }) => attempt(tryChat(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
 
 /** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
-const provenTarget = sharedAcrossCases(chatName, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
+const provenTarget = sharedAcrossCases(chatCacheKey, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
   const targets = targetsOf(ctx, chat);
   if (targets.length < 2) return undefined;
-  const sent = (yield* sendToEveryNode(ctx, chat)).flatMap((one) => (one.kind === 'value' ? [one.value] : []));
-  return targets.find((way) => sent.some((one) => one.target === way && one.meaning?.code === 'completed'));
+  const attempts = yield* sendToEveryNode(ctx, chat);
+  const sentChats = attempts.flatMap((outcome) => (outcome.kind === 'value' ? [outcome.value] : []));
+  return targets.find((target) => sentChats.some((sent) => sent.target === target && sent.meaning?.code === 'completed'));
 });
 
 /**
- * Sends a chat through a node or a neighbour, and returns the request that was sent. If there are several targets, it uses one that is known
- * to work. Ends the test case if the chat cannot or must not be sent (see {@link prepareChat}).
+ * Sends a chat through a node, which may belong to another environment. Returns the request that was sent. Among several targets, it
+ * prefers a target that is known to work. Ends the test case if the chat cannot or must not be sent (see {@link prepareChat}).
  */
 export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judging<HttpRequest> {
   const sent = yield* tryChat(ctx, { to, chat });
@@ -177,19 +179,19 @@ export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judgi
  * remaining nodes lists the providers.
  */
 function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging<readonly string[] | undefined> {
-  const nodes = yield* together(
+  const providersByNode = yield* together(
     probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly string[] | 'refused' | 'unknown'> {
       if (yield* isIdentityRejected(ctx, toNode(id), chat.identity)) return 'refused';
-      const members = yield* attempt(fetchRouteProviders(ctx, toNode(id), chat.model, chat.identity));
-      return members.kind === 'value' ? yield* sendControls(ctx, { to: toNode(id), chat }, members.value) : 'unknown';
+      const listing = yield* attempt(fetchRouteProviders(ctx, toNode(id), chat.model, chat.identity));
+      return listing.kind === 'value' ? yield* sendControls(ctx, { to: toNode(id), chat }, listing.value) : 'unknown';
     }),
   );
-  const accepting = nodes.filter((node) => node !== 'refused');
+  const accepting = providersByNode.filter((node) => node !== 'refused');
   const reached = accepting.filter((node) => node !== 'unknown');
   return accepting.length > 0 && reached.length === 0 ? undefined : [...new Set(reached.flat())];
 }
 
-/** Sends a chat to every node and then through the balancer. That makes the results comparable, and avoids a provider that has just failed. */
+/** Sends a chat to every node and then through the balancer. This order makes the results comparable, and spares a provider that has just failed. */
 export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<HttpRequest> {
   const impossibleResult = whyChatIsImpossible(ctx, chat);
   if (impossibleResult !== undefined) end(impossibleResult);

@@ -13,11 +13,11 @@ import type { ChatAttempt } from './chat-targets.js';
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-  const names = ctx.cluster.routes.map((route) => {
-    const named = ctx.contract.parseModel(route.model);
-    return named === undefined ? '' : modelName(named);
+  const routeModelNames = ctx.cluster.routes.map((route) => {
+    const routeModel = ctx.contract.parseModel(route.model);
+    return routeModel === undefined ? '' : modelName(routeModel);
   });
-  const routeIndex = Math.max(0, names.indexOf(modelName(model)));
+  const routeIndex = Math.max(0, routeModelNames.indexOf(modelName(model)));
   const start = routeIndex % Math.max(1, nodes.length);
   return [...nodes.slice(start), ...nodes.slice(0, start)];
 }
@@ -26,7 +26,8 @@ function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
 function* needsNextSentinel({ question: request, meaning: parsedResponse }: ChatAttempt): Judging<boolean> {
   if (parsedResponse === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
   const { code, reachedProvider } = parsedResponse;
-  return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || code === 'garbage';
+  const isUnrecognizedResponse = code === 'garbage';
+  return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || isUnrecognizedResponse;
 }
 
 /** Builds the Redis scan for providers in cooldown. Returns undefined if no Redis is declared. */
@@ -51,7 +52,7 @@ export interface UnknownProvidersChat {
   send(node: string): Judging<ChatAttempt | undefined>;
 }
 
-/** Ends the test case if a provider went into cooldown since the first request. That reveals a failed member even if the response was 200. */
+/** Ends the test case if a provider went into cooldown since the first chat. A cooldown reveals a failed provider even after a status 200. */
 function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
   const before = yield* keysOf(cooldownKeysRequest(ctx, group, 'before'));
   const afterRequest = cooldownKeysRequest(ctx, group, 'after');
@@ -72,7 +73,7 @@ function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
  * @returns the last chat that was sent to a sentinel, if any
  */
 export function* waitForSentinel(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
-  // Scan now, so that `requireNoCooldown` later gets this stored response as the state before the first chat.
+  // This scan records the state before the first chat. An equal request is sent only once, so `requireNoCooldown` later gets this response.
   yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
   let last: ChatAttempt | undefined;
   for (const sentinel of nodesInTurn(ctx, chat.model)) {

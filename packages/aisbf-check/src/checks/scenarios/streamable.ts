@@ -13,7 +13,7 @@ import { fetchRouteProviders } from './members.js';
 
 // Decides whether a chat may be streamed. Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
 
-/** Stands for the type of a provider that no listing has. */
+/** The type of a provider that the node does not list. */
 const UNKNOWN_TYPE = '';
 
 /** A provider that may write a stream, with its type as a node lists it. */
@@ -26,12 +26,12 @@ interface Responder {
 function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
   const { providers, responders = providers } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
   const listed = ctx.contract.providersOf((yield* fetchEndpoint(ctx, toNode(node), 'providers')).value);
-  // No listing has a user's own providers. Any other provider that is not listed does not exist, so it gets no stream.
+  // A node never lists a user's own providers. Any other unlisted provider does not exist, so it gets no stream.
   const existing = responders.filter((provider) => model.kind === 'user-provider' || listed.has(provider));
   return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
 }
 
-/** The responders that the nodes behind a destination list, or the result that says why no node lists them. */
+/** The responders according to the nodes behind a destination. If no node lists them, `unreadable` is the test result that says why. */
 type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
 
 function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {
@@ -58,7 +58,7 @@ function skippedStreamResult(ctx: CheckContext, route: Pick<Route, 'id'>, risk: 
 }
 
 /**
- * Returns the result of a stream that must not be sent, or undefined if it may be sent. Ends the test case if the nodes fail to list
+ * Returns a "skipped" test result if the chat must not be streamed, otherwise undefined. Ends the test case if the nodes fail to list
  * their providers.
  */
 export function* whyNoStream(
@@ -71,7 +71,8 @@ export function* whyNoStream(
   if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
   const listing = yield* listingBehind(ctx, to, chat);
   if ('unreadable' in listing) {
-    if (listing.unreadable.code !== 'need-missing') end(listing.unreadable);
+    const lacksPrerequisite = listing.unreadable.code === 'need-missing';
+    if (!lacksPrerequisite) end(listing.unreadable);
     return skippedStreamResult(ctx, route, 'no declared identity can list the providers of this route');
   }
   const unsafeResponder = listing.responders.find(({ type }) => !ctx.contract.streamable(type));

@@ -14,7 +14,7 @@ import { isDeactivated } from './token-owner.js';
 
 // Changes a canary token (a temporary token that this run inserts into MySQL) and polls every node until it shows each change.
 
-/** A node rejects a user token on a global path either way, but its message shows whether it knows the token. */
+/** The polling request uses a path that is closed to user tokens. The node's rejection shows whether it knows the token. */
 const TOKEN_KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
 const TOKEN_UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
 
@@ -25,13 +25,13 @@ export type ChangeName = (typeof changeNames)[number];
 const statementFor = (row: TokenRow, name: ChangeName): Step =>
   ({ added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove })[name];
 
-/** Builds the token probe for one change. Each change has a separate key, because the responses differ. */
-function probe(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
+/** Builds the request that polls a node after one change. Each change gets a separate request key, because the responses differ. */
+function pollingRequest(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
   const request = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
   return { ...request, key: `${request.key} ${name}` };
 }
 
-/** Describes one change: its SQL statement (`make`), the request that polls each node (`ask`), and the new and old expected responses. */
+/** Describes one change. `make` is its SQL statement. Each node is polled with `ask` until its response turns from `meanwhile` into `until`. */
 function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   const isKnown = name === 'added' || name === 'switched-on';
   return {
@@ -40,14 +40,14 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
     withinMs: convergenceWindowMs(ctx),
     watchers: probedNodes(ctx.cluster).map(({ id }) => ({
       node: id,
-      ask: probe(ctx, id, row, name),
+      ask: pollingRequest(ctx, id, row, name),
       until: isKnown ? TOKEN_KNOWN : TOKEN_UNKNOWN,
       meanwhile: isKnown ? TOKEN_UNKNOWN : TOKEN_KNOWN,
     })),
   };
 }
 
-/** Builds one probe for all nodes that makes these changes to a canary token in order, and finally deletes the token. */
+/** Builds one compound probe for all nodes. It makes the changes to a canary token in order, and finally deletes the token. */
 function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
   const ownerCheck = 'revocation';
   const descriptionSuffix = ' revocation';
@@ -68,8 +68,8 @@ function isUserMissing({ outcome }: Observation): boolean {
   return insert?.kind === 'answered' && insert.answer.kind === 'sql' && insert.answer.affected === 0;
 }
 
-/** Whether no node ever showed the first change, which adds the token. */
-const isShownNowhere = ({ outcome }: Observation): boolean =>
+/** Whether no node ever knew the token after it was added. */
+const isUnknownToAllNodes = ({ outcome }: Observation): boolean =>
   outcome.kind === 'answered' &&
   outcome.answer.kind === 'convergence' &&
   outcome.answer.changes[0]?.watched.every(({ shown }) => shown === undefined) === true;
@@ -85,7 +85,7 @@ export const changeTokenAndPollNodes = sharedAcrossCases(
       const request = tokenLifecycleRequest(ctx, identity, names);
       const observation = yield* observe(request);
       if (isUserMissing(observation)) continue;
-      if (isShownNowhere(observation) && (yield* isDeactivated(identity)))
+      if (isUnknownToAllNodes(observation) && (yield* isDeactivated(identity)))
         end(needMissing('an active user', `${identity.username} is deactivated, so no node accepts a new token of that user`));
       return request;
     }

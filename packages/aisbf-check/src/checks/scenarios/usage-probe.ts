@@ -15,24 +15,24 @@ export interface UsageProbe {
 }
 
 /**
- * Builds a probe that counts a token's usage rows, sends a chat, and waits for the count to rise by 1. The chat is not shared with other
- * checks, because a chat that was already sent would write no new row. Returns undefined if no such chat may be sent.
- * `nth` is the label that keeps the chat apart from those of other checks.
+ * Builds a probe that counts a token's usage rows, sends a chat, and waits for the count to rise by 1. A node writes one usage row to MySQL
+ * for each chat. Returns undefined if no suitable chat may be sent.
+ * The label `nth` keeps other checks from sharing the chat, because a chat that was already sent would write no new row.
  */
 export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', withinMs = 5000 } = {}): UsageProbe | undefined {
-  const route = isEffectAllowed(ctx, 'spends') ? chatThatWritesUsage(ctx) : undefined;
-  if (route === undefined) return undefined;
-  const { identity, model } = route;
+  const countedChat = isEffectAllowed(ctx, 'spends') ? chatThatWritesUsage(ctx) : undefined;
+  if (countedChat === undefined) return undefined;
+  const { identity, model } = countedChat;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: directProvidersOf(model, identity), nth });
   if (chat === undefined) return undefined;
-  const count = usageCountRequest(route, node);
+  const countQuery = usageCountRequest(countedChat, node);
   const bracket = bracketRequest({
     title: `usage rows of ${identity.id} around a chat through ${node}`,
     effect: 'spends',
     factors: chat.factors,
-    before: [count],
+    before: [countQuery],
     stimuli: [chat],
-    after: [{ read: count, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs }],
+    after: [{ read: countQuery, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs }],
   });
   return { chat, bracket };
 }

@@ -55,7 +55,7 @@ export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined 
 
 /**
  * Like {@link chatThatWritesUsage}, but returns undefined unless the run may send chats (`spends`) and write to the database (`mutates`).
- * The write is a test token. A node that accepts that token uses the declared database, so its usage rows must appear there.
+ * Writing is needed to insert a test token. If a node accepts that token, the node uses the declared database and must log its chats in it.
  */
 export const chatForUsageCounting = (ctx: CheckContext): CountedChat | undefined =>
   isEffectAllowed(ctx, 'spends') && isEffectAllowed(ctx, 'mutates') ? chatThatWritesUsage(ctx) : undefined;

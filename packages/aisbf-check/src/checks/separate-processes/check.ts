@@ -10,8 +10,8 @@ import { evidenceOf, identifyNodeProcesses, maxRequestsPerNode } from './separat
 
 const CHECK = 'separate-processes';
 
-// A process is recognized by its fingerprint, or "mark": the random order in which it lists HTTP methods. If fingerprints are not enough,
-// failed logins decide, because each process counts them separately. Failed logins need the permission `mutates`.
+// A process is recognized by its fingerprint: the random order in which it lists HTTP methods. Result codes call the fingerprint a `mark`.
+// If fingerprints are not enough, failed logins decide, because each process counts them separately. They need the permission `mutates`.
 
 /** Returns a "skipped" result if one of these probes was not sent, because of a budget or because the run ended. */
 function skippedResult(responses: Responses, keys: readonly string[]): ProbeResult | undefined {
@@ -23,7 +23,7 @@ function skippedResult(responses: Responses, keys: readonly string[]): ProbeResu
   return undefined;
 }
 
-/** Returns the result for a node whose process cannot be identified. Its `because` tells the report whether allowing `mutates` would help. */
+/** Returns the result for a node whose process cannot be identified. The field `because` tells the report whether `mutates` would help. */
 function unidentifiedResult(
   ctx: CheckContext,
   node: string,
@@ -34,8 +34,8 @@ function unidentifiedResult(
   return notApplicable('not-declared', reason, evidence, { because: couldLoginsDecide ? 'no-process-mark' : 'no-login-count' });
 }
 
-/** Judges an address with several processes. Fewer than declared is no failure: an idle worker may take none of the connections. */
-function judgeSeveral(
+/** Judges an address with several processes. Fewer processes than declared are no failure, because an idle worker may get no connection. */
+function judgeSeveralProcesses(
   ctx: CheckContext,
   node: string,
   { processes, origins, leadsTo }: Extract<Separation, { kind: 'several' }>,
@@ -52,10 +52,10 @@ function judgeSeveral(
 }
 
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SeparateProcessesKind>> {
-  const state = (yield* identifyNodeProcesses(ctx, undefined)).get(node) ?? { kind: 'unseen' };
+  const separation = (yield* identifyNodeProcesses(ctx, undefined)).get(node) ?? { kind: 'unseen' };
   const responses = yield* afterAll();
-  const evidence = evidenceOf(ctx, responses, node, state.kind === 'one-process' ? state.nodes : []);
-  switch (state.kind) {
+  const evidence = evidenceOf(ctx, responses, node, separation.kind === 'one-process' ? separation.nodes : []);
+  switch (separation.kind) {
     case 'unseen':
       return (
         skippedResult(responses, evidence) ??
@@ -65,27 +65,27 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
       return unidentifiedResult(
         ctx,
         node,
-        `${state.nodes.join(', ')} have the same process fingerprint, as 1 in 120 pairs of separate processes does`,
+        `${separation.nodes.join(', ')} have the same process fingerprint, as 1 in 120 pairs of separate processes does`,
         evidence,
       );
     case 'uncounted':
       return notApplicable('not-declared', `${node} never locked a name after failed logins`, evidence, { because: 'no-login-count' });
     case 'several':
-      return judgeSeveral(ctx, node, state, evidence);
+      return judgeSeveralProcesses(ctx, node, separation, evidence);
     case 'uncertain':
       return unknown('inconclusive', `${node} counted more failed logins than it was sent, and no other node shares its count`, evidence, {
         because: 'maybe-one-process',
       });
     case 'one-process': {
-      const others = state.nodes.filter((one) => one !== node).join(', ');
-      const reason = state.proven
-        ? `${node} counts failed logins together with ${others}: they are one process`
-        : `${node} and ${others} report the same address and list HTTP methods in the same order: they look like one process`;
-      return fail('one-process', reason, evidence, { nodes: state.nodes, origins: state.origins, proven: state.proven });
+      const otherNodes = separation.nodes.filter((one) => one !== node).join(', ');
+      const reason = separation.proven
+        ? `${node} counts failed logins together with ${otherNodes}: they are one process`
+        : `${node} and ${otherNodes} report the same address and list HTTP methods in the same order: they look like one process`;
+      return fail('one-process', reason, evidence, { nodes: separation.nodes, origins: separation.origins, proven: separation.proven });
     }
     case 'separate':
       return pass(
-        state.by === 'mark' ? `${node} has a process fingerprint that no other node has` : `${node} counts failed logins separately`,
+        separation.by === 'mark' ? `${node} has a process fingerprint that no other node has` : `${node} counts failed logins separately`,
         evidence,
       );
   }

@@ -7,9 +7,10 @@ import { answered } from '../core/responses.js';
 import { failedLoginRequest } from '../probes/dashboard.js';
 import type { Separation } from './kind.js';
 
-// Uses failed logins to prove which nodes are one process. Each process counts failed logins by user name and locks a name at a threshold.
-// Every node gets just over half that many logins under one shared, made-up name. A node that then locks the name has counted another
-// node's logins too, and is a "suspect".
+// Uses failed logins to prove which nodes are one process. Each process counts failed logins by user name, and locks a name at a threshold.
+// All nodes get failed logins under the same made-up name, each node just over half the threshold. If a node then locks the name, it must
+// have counted another node's logins too. Such a node is a "suspect".
+
 interface LoginCounts {
   /** The number of failed logins that locks a name. */
   readonly threshold: number;
@@ -40,7 +41,7 @@ const ownLogins = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   logins(ctx, node, loginName(ctx, node), 1, loginCountsOf(ctx).threshold);
 
 /** Builds a login on `target` under the name that was locked on `owner`. */
-const crossedLogin = (ctx: CheckContext, target: string, owner: string): HttpRequest =>
+const loginUnderOwnersName = (ctx: CheckContext, target: string, owner: string): HttpRequest =>
   failedLoginRequest(ctx, target, loginName(ctx, owner), `of ${owner}`);
 
 interface Reply {
@@ -67,10 +68,10 @@ function* groupsAmong(ctx: CheckContext, suspects: readonly string[]): Judging<r
     const [anchor = '', ...others] = remaining;
     remaining = others;
     const lockingReplies = yield* tryLogins(ownLogins(ctx, anchor));
-    // A node that locks a name too early may also have locked the shared name by itself.
+    // This node locked its own name too early. So it may also have locked the shared name without another node's logins.
     if (lockingReplies.some(({ meaning }) => meaning !== 'refused')) continue;
-    const crossed = yield* tryLogins(others.map((other) => crossedLogin(ctx, other, anchor)));
-    const sameProcess = others.filter((_, index) => crossed[index]?.meaning === 'locked');
+    const repliesOfOthers = yield* tryLogins(others.map((other) => loginUnderOwnersName(ctx, other, anchor)));
+    const sameProcess = others.filter((_, index) => repliesOfOthers[index]?.meaning === 'locked');
     if (sameProcess.length > 0) groups.push([anchor, ...sameProcess]);
     remaining = others.filter((other) => !sameProcess.includes(other));
   }
@@ -81,33 +82,34 @@ function* groupsAmong(ctx: CheckContext, suspects: readonly string[]): Judging<r
 export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, Separation>> {
   const { threshold, perNode } = loginCountsOf(ctx);
   const replies = new Map<string, readonly Reply[]>(nodes.map((node) => [node, []]));
-  // Sends the logins numbered `from` to `last` under the shared name, and adds the replies to `replies`.
-  const send = function* (to: readonly string[], from: number, last: number): Judging<void> {
-    const newReplies = yield* together(to.map((node) => tryLogins(sharedLogins(ctx, node, from, last))));
-    for (const [index, node] of to.entries()) replies.set(node, [...(replies.get(node) ?? []), ...(newReplies[index] ?? [])]);
+  // Sends the logins numbered `from` to `to` under the shared name, and adds the replies to `replies`.
+  const send = function* (targets: readonly string[], from: number, to: number): Judging<void> {
+    const newReplies = yield* together(targets.map((node) => tryLogins(sharedLogins(ctx, node, from, to))));
+    for (const [index, node] of targets.entries()) replies.set(node, [...(replies.get(node) ?? []), ...(newReplies[index] ?? [])]);
   };
   yield* send(nodes, 1, 1);
   // Only a node that rejects the first login as AISBF does gets more.
-  const counting = nodes.filter((node) => replies.get(node)?.[0]?.meaning === 'refused');
-  yield* send(counting, 2, perNode);
+  const refusingNodes = nodes.filter((node) => replies.get(node)?.[0]?.meaning === 'refused');
+  yield* send(refusingNodes, 2, perNode);
   // One more login shows whether the name is locked already.
-  yield* send(counting, perNode + 1, perNode + 1);
-  const suspects = counting.filter((node) => replies.get(node)?.at(-1)?.meaning === 'locked');
+  yield* send(refusingNodes, perNode + 1, perNode + 1);
+  const suspects = refusingNodes.filter((node) => replies.get(node)?.at(-1)?.meaning === 'locked');
   const groups = yield* groupsAmong(ctx, suspects);
-  const nonSuspects = counting.filter((node) => !suspects.includes(node));
-  // The other nodes are taken up to the threshold, to confirm that they count failed logins at all.
+  const nonSuspects = refusingNodes.filter((node) => !suspects.includes(node));
+  // The remaining nodes get logins up to the threshold, to confirm that they count failed logins at all.
   yield* send(nonSuspects, perNode + 2, threshold);
-  // The last login waits until the others are counted, because concurrent logins may all pass the lockout.
+  // The last login is sent only after the earlier logins are counted, because concurrent logins may all pass the lockout.
   yield* send(nonSuspects, threshold + 1, threshold + 1);
 
   const separationOf = (node: string): Separation => {
-    if (!counting.includes(node)) return { kind: 'unseen' };
+    if (!refusingNodes.includes(node)) return { kind: 'unseen' };
     const nodeReplies = replies.get(node) ?? [];
     const origins = [...new Set(nodeReplies.flatMap(({ origin }) => origin ?? []))];
     const group = groups.find((one) => one.includes(node));
     if (group !== undefined) return { kind: 'one-process', nodes: group, origins, proven: true };
     if (suspects.includes(node)) return { kind: 'uncertain' };
-    if (nodeReplies.slice(0, perNode + 1).some(({ meaning }) => meaning !== 'refused')) return { kind: 'unseen' };
+    const earlyReplies = nodeReplies.slice(0, perNode + 1);
+    if (earlyReplies.some(({ meaning }) => meaning !== 'refused')) return { kind: 'unseen' };
     if (origins.length > 1) return { kind: 'several', processes: origins.length, origins, leadsTo: [] };
     const laterReplies = nodeReplies.slice(perNode + 1).map(({ meaning }) => meaning);
     if (laterReplies.includes('locked')) return { kind: 'separate', by: 'logins' };
@@ -119,10 +121,16 @@ export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Jud
 /** Returns the keys of the logins that were sent to a node, the decisive ones first. */
 export function loginEvidence(ctx: CheckContext, responses: Responses, node: string, group: readonly string[]): readonly string[] {
   const { threshold } = loginCountsOf(ctx);
-  const groupLogins = group.flatMap((owner) => [crossedLogin(ctx, node, owner), ...ownLogins(ctx, owner)]);
+  const groupLogins = group.flatMap((owner) => [loginUnderOwnersName(ctx, node, owner), ...ownLogins(ctx, owner)]);
   const keys = [...groupLogins, ...sharedLogins(ctx, node, 1, threshold + 1)].map(({ key }) => key);
   return keys.filter((key) => responses.get(key) !== undefined);
 }
 
-/** Returns the maximum number of logins for one node: the shared name until it locks, the node's own name, and 1 for each group. */
-export const maxLoginsPerNode = (ctx: CheckContext): number => 2 * loginCountsOf(ctx).threshold + 1 + MAX_GROUPS;
+/** Returns the maximum number of logins for one node. */
+export function maxLoginsPerNode(ctx: CheckContext): number {
+  const { threshold } = loginCountsOf(ctx);
+  const underSharedName = threshold + 1;
+  const underOwnName = threshold;
+  const underOtherNodesNames = MAX_GROUPS;
+  return underSharedName + underOwnName + underOtherNodesNames;
+}

@@ -11,13 +11,13 @@ import { CONNECTIONS, distinctMethodOrders, methodOrderRequests, readMethodOrder
 
 /** The fingerprint ("mark") of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
 export type ProcessMark =
-  /** The node did not list its methods: it did not respond, or (`hidden`) it responded differently from AISBF. */
+  /** The node did not list its methods. `hidden` is true if it responded, but not as AISBF does. */
   | { readonly kind: 'unseen'; readonly hidden: boolean }
   /** The order changes from one connection to the next. `leadsTo` names the other nodes that show the same orders. */
   | { readonly kind: 'several'; readonly processes: number; readonly leadsTo: readonly string[] }
   /** No other node lists the methods in the same order, or only nodes on a different port do. */
   | { readonly kind: 'alone' }
-  /** Other nodes list the same order, as 1 in 120 pairs does by chance. `address` is set if they all report the same address. */
+  /** Other nodes list the same order. That happens by chance for 1 in 120 pairs. `address` is set if they all report the same address. */
   | { readonly kind: 'alike'; readonly nodes: readonly string[]; readonly address: string | undefined; readonly processes: number };
 
 /** Builds a request that the node redirects to its login page. The redirect shows the address that the node reports for itself. */
@@ -35,7 +35,10 @@ function* addressOf(request: HttpRequest): Judging<URL | undefined> {
   return response.kind === 'ended' ? undefined : loginRedirectUrl(response.value.view, response.value.http.headers['location']);
 }
 
-/** Returns the distinct orders of each node. Workers are usually set for the whole cluster, so if one node has several, all get more connections. */
+/**
+ * Returns the distinct method orders of each node. If any node has several workers, all nodes are read again on more connections, because
+ * the number of workers is usually set for the whole cluster.
+ */
 function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, readonly string[]>> {
   const readAll = (connections: number) => together(nodes.map((node) => distinctMethodOrders(ctx, node, connections)));
   const usual = yield* readAll(CONNECTIONS.usual);
@@ -52,11 +55,11 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
   // A node's signature is the list of all orders that it showed.
   const signatureOf = (node: string): string => orders.get(node)?.join() ?? '';
   const bySignature = new Map(Object.entries(groupBy(listingNodes, signatureOf)));
-  // If any two signatures are equal, every node's address is read, to notice an address that nodes with different signatures share.
+  // Addresses are needed only if two signatures are equal. All nodes are then read, because unrelated nodes may report one address too.
   const hasEqualSignatures = bySignature.size < listingNodes.length;
-  const probed = hasEqualSignatures ? listingNodes : [];
-  const reported = yield* together(probed.map((node) => addressOf(addressRequest(ctx, node))));
-  const addresses = new Map(probed.map((node, index) => [node, reported[index]]));
+  const nodesToAskForAddress = hasEqualSignatures ? listingNodes : [];
+  const reported = yield* together(nodesToAskForAddress.map((node) => addressOf(addressRequest(ctx, node))));
+  const addresses = new Map(nodesToAskForAddress.map((node, index) => [node, reported[index]]));
   // Containers on different machines may all report the same address, which then identifies no process.
   const signaturesByHost = new Map<string | undefined, Set<string>>();
   for (const [node, address] of addresses) {
@@ -67,7 +70,7 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
     const processes = orders.get(node)?.length;
     if (processes === undefined) return { kind: 'unseen', hidden: firstOrders[index]?.every(({ responded }) => responded) === true };
     const address = addresses.get(node);
-    // These nodes have the same signature, and include this node. A node on another port cannot be the same process.
+    // The lookalikes are the nodes with this node's signature, including this node. A node on another port cannot be the same process.
     const lookalikes = (bySignature.get(signatureOf(node)) ?? []).filter((other) => {
       const port = addresses.get(other)?.port;
       return address === undefined || port === undefined || port === address.port;

@@ -10,17 +10,18 @@ const MAX_CHANCE = 0.005;
 const combinations = (items: number, chosen: number): number => (chosen === 0 ? 1 : (items / chosen) * combinations(items - 1, chosen - 1));
 
 /**
- * Finds the other nodes whose processes also seem to respond at the address of `node`, as they do at a balancer's address. Separate processes
- * draw the same order by chance, and more often in a large cluster, so the list is empty unless chance is an unlikely reason.
+ * Finds the other nodes whose processes also seem to respond at the address of `node`. That happens if the address belongs to a balancer.
+ * Separate processes can have the same order by chance, especially in a large cluster. The list is empty if chance is a plausible reason.
  */
 export function nodesSharingProcesses(node: string, ordersByNode: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const orders = ordersByNode.get(node) ?? [];
-  const others = [...ordersByNode].filter(([other]) => other !== node);
-  const elsewhere = new Set(others.flatMap(([, theirs]) => theirs));
-  const common = orders.filter((order) => elsewhere.has(order)).length;
+  const otherNodes = [...ordersByNode].filter(([other]) => other !== node);
+  const ordersOfOtherNodes = new Set(otherNodes.flatMap(([, theirs]) => theirs));
+  const commonCount = orders.filter((order) => ordersOfOtherNodes.has(order)).length;
   // An upper bound of the probability that one node shares this many orders with the others by coincidence.
   const chancePerNode =
-    (combinations(orders.length, common) * combinations(elsewhere.size, common)) / combinations(POSSIBLE_ORDERS, common);
+    (combinations(orders.length, commonCount) * combinations(ordersOfOtherNodes.size, commonCount)) /
+    combinations(POSSIBLE_ORDERS, commonCount);
   if (ordersByNode.size * chancePerNode > MAX_CHANCE) return [];
-  return others.filter(([, theirs]) => theirs.some((order) => orders.includes(order))).map(([other]) => other);
+  return otherNodes.filter(([, theirs]) => theirs.some((order) => orders.includes(order))).map(([other]) => other);
 }

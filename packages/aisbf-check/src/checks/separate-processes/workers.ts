@@ -10,11 +10,11 @@ import { methodsRequest } from '../probes/dashboard.js';
 
 /** How many new connections are opened to a node. */
 export const CONNECTIONS = {
-  /** These show whether the node lists its methods at all. */
+  /** The first connections show whether the node lists its methods at all. */
   first: 2,
-  /** Two equally busy workers are missed on 8 connections in 0.8% of runs. */
+  /** The default. If 2 workers are equally busy, 8 connections miss one of them in only 0.8% of runs. */
   usual: 8,
-  /** A cluster that is known to have workers gets more, so that every node's workers are counted. */
+  /** Used if the cluster is known to have several workers, so that every worker is counted. */
   most: 24,
 } as const;
 

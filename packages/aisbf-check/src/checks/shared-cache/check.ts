@@ -13,12 +13,18 @@ import { cacheWritingChats, MAX_WRITERS } from './writers.js';
 
 const CHECK = 'shared-cache';
 
-/** Returns the kinds (`part`) of test case that each node gets. `read` needs a second node, and a cache whose entries can be seen in Redis. */
+/** Returns the tests that each node gets. The `read` test needs a second node, and a cache in Redis. */
 const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
   probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
 
 /** The listings that are read from a node before a chat. */
 const LISTINGS_BEFORE_CHAT = 4;
+
+/** Each chat that should write a cache entry is followed by a lookup of that entry. */
+const REQUESTS_PER_WRITER = 2;
+
+/** The requests that search Redis for an entry which is not under its expected key. */
+const SEARCH_REQUESTS = 2;
 
 /** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
@@ -27,8 +33,9 @@ function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
   // Before a rotation is called, a direct control chat tests each of its providers: at most one for each declared route.
   const hasIndirectWriter = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider');
   const controls = hasIndirectWriter ? ctx.cluster.routes.length : 0;
-  const reads = globalIdentities(ctx.cluster).length * nodesProbed + LISTINGS_BEFORE_CHAT + ctx.cluster.neighbours.length;
-  return { requests: reads + MAX_WRITERS * 2 + controls + 2, completions: writers.length + controls };
+  const tokenProbes = globalIdentities(ctx.cluster).length * nodesProbed;
+  const reads = tokenProbes + LISTINGS_BEFORE_CHAT + ctx.cluster.neighbours.length;
+  return { requests: reads + MAX_WRITERS * REQUESTS_PER_WRITER + controls + SEARCH_REQUESTS, completions: writers.length + controls };
 }
 
 /** Checks that a chat through each node leaves an entry in the shared Redis, and that each node serves an entry that another node wrote. */
@@ -51,14 +58,16 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const nodes = probedNodes(ctx.cluster).length;
     const write = writeCost(ctx, nodes);
+    // A read test is one chat, but it needs the write tests of all nodes first.
     return testCase.part === 'read' ? { requests: 1 + write.requests * nodes, completions: 1 + write.completions * nodes } : write;
   },
+  // The same upper bound in parts. A part with a name (`sharedAs`) is counted once for all test cases.
   worstCaseParts({ part }, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return [];
     const nodes = probedNodes(ctx.cluster).length;
     const { requests, completions } = writeCost(ctx, 1);
     const writes = { requests: requests * nodes, completions: completions * nodes, sharedAs: 'cache writes of all nodes' };
-    // If only one reader misses, it also tries the entry of a third node.
+    // The second chat is needed if only one node misses the cache. That node then tries the entry of a third node.
     return part === 'read' ? [writes, costOfChats(1), costOfChats(1, 'control of a cache miss')] : [writes];
   },
   *judge({ node = '', part }, ctx) {

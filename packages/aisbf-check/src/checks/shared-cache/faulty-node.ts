@@ -10,7 +10,7 @@ import { judgeCacheWriteOnAllNodes, judgeRead, judgeRepetition } from './read.js
 // Finds the node that causes cache misses. One node (the writer) caches a chat, and another (the reader) repeats it and should get a hit.
 
 type Result = TestResult<SharedCacheKind>;
-/** The node that causes the misses, and a sentence on how the other pairs of nodes show that. */
+/** The node that causes the misses. `otherPairs` is a sentence for the report that gives the evidence. */
 type Attribution = Pick<SharedCacheKind['data'], 'faultyNode' | 'otherPairs'>;
 
 /** A node that repeated another node's chat, and whether it was served from the cache. */
@@ -29,17 +29,20 @@ function* pairOf(ctx: CheckContext, reader: string): Judging<Pair> {
   return { reader, writer: result.data.writer ?? '', result };
 }
 
-/** Lets the reader try a third node's entry that was served elsewhere. The missed entry cannot be reused, because the miss replaced it. */
+/**
+ * Decides whether the reader or the writer caused a single miss. The reader tries the entry of a third node, which is known to produce hits.
+ * The missed entry cannot be tried again, because the miss has overwritten it.
+ */
 function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits: readonly Pair[]): Judging<Attribution | undefined> {
-  const written = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
-  const third = hits.find((hit) => ![reader, writer].includes(hit.writer))?.writer;
-  if (third === undefined) return undefined;
-  const entry = written.get(third)?.entry;
+  const writeResults = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
+  const thirdNode = hits.find((hit) => ![reader, writer].includes(hit.writer))?.writer;
+  if (thirdNode === undefined) return undefined;
+  const entry = writeResults.get(thirdNode)?.entry;
   // A reader that also writes to the wrong place is already reported by its write test.
-  if (entry === undefined || written.get(reader)?.entry === undefined) return undefined;
-  const retry: Result = yield* valueOrEarlyResult(judgeRepetition(ctx, reader, third, entry));
-  if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${third} that another node serves` };
-  return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${third}` } : undefined;
+  if (entry === undefined || writeResults.get(reader)?.entry === undefined) return undefined;
+  const retry: Result = yield* valueOrEarlyResult(judgeRepetition(ctx, reader, thirdNode, entry));
+  if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${thirdNode} that another node serves` };
+  return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${thirdNode}` } : undefined;
 }
 
 /** Finds the one node that explains all cache misses, or returns undefined if there is no such node. */
@@ -53,10 +56,10 @@ const findFaultyNode = sharedAcrossCases(
     if (miss === undefined || hits.length === 0) return undefined;
     if (otherMisses.length === 0) return yield* isolateWithThirdNode(ctx, miss, hits);
     // Exactly one of the two nodes of the first miss must take part in all other misses.
-    const [faultyNode, another] = [miss.reader, miss.writer].filter((node) =>
+    const [faultyNode, secondCandidate] = [miss.reader, miss.writer].filter((node) =>
       otherMisses.every(({ reader, writer }) => [reader, writer].includes(node)),
     );
-    if (faultyNode === undefined || another !== undefined) return undefined;
+    if (faultyNode === undefined || secondCandidate !== undefined) return undefined;
     return { faultyNode, otherPairs: `${faultyNode} takes part in every miss; the other nodes share their entries` };
   },
 );

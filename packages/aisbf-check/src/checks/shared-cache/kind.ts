@@ -26,8 +26,9 @@ export interface SharedCacheKind {
     readonly isDefault: boolean;
     /** The node that wrote the entry which this node should serve. */
     readonly writer: string;
-    /** The node that caused a cache miss, and a sentence on how the other pairs of reading and writing nodes show that. */
+    /** The node that caused a cache miss. */
     readonly faultyNode: string;
+    /** The evidence against `faultyNode`, as a sentence: for example, "node-2 takes part in every miss". */
     readonly otherPairs: string;
     /** The result code of the chat, if it did not complete. */
     readonly chat: string;

@@ -19,7 +19,7 @@ const MIN_AGREEING_NODES = 2;
 interface Lifetime {
   /** The TTL that Redis reported. */
   readonly remaining: number;
-  /** The highest TTL that the entry can have had at first. A slow node responds long after it wrote the entry. */
+  /** The highest possible initial TTL. It adds the entry's maximum age, because a slow node responds long after it wrote the entry. */
   readonly upperBound: number;
 }
 
@@ -28,9 +28,9 @@ function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<strin
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const lifetimeByNode = new Map<string, Lifetime>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
-    const { node, entry } = request.factors;
-    // A `bracket` probe sends chats (`stimuli`) and then reads Redis (`after`). Only those sent directly to a node count.
-    if (request.kind !== 'bracket' || node === undefined || entry !== 'direct') continue;
+    const { node, entry: sentVia } = request.factors;
+    // A `bracket` probe sends chats (`stimuli`) and then reads Redis (`after`). Probes through the balancer are ignored.
+    if (request.kind !== 'bracket' || node === undefined || sentVia !== 'direct') continue;
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     // A chat that another check has already sent is reused, so its entry is as old as that chat.
     const writtenMs = Math.min(atMs, ...request.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
@@ -54,38 +54,44 @@ const lifetimes = sharedAcrossCases(
   },
 );
 
-/** Withdraws the failure for a missing entry if its chat is older than the TTL of all other nodes' entries. */
-function* unlessExpired(ctx: CheckContext, node: string, missing: TestResult<SharedCacheKind>): Judging<TestResult<SharedCacheKind>> {
+/** Withdraws the failure for a missing entry if the entry may have expired: its chat is older than the TTL of every other node's entries. */
+function* unlessExpired(
+  ctx: CheckContext,
+  node: string,
+  missingEntryResult: TestResult<SharedCacheKind>,
+): Judging<TestResult<SharedCacheKind>> {
   const responses = yield* afterAll();
-  const [lookup, chat] = missing.evidence.map((key) => responses.get(key));
+  const [lookup, chat] = missingEntryResult.evidence.map((key) => responses.get(key));
   const otherTtls = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
-  if (lookup === undefined || chat === undefined || otherTtls.length === 0) return missing;
+  if (lookup === undefined || chat === undefined || otherTtls.length === 0) return missingEntryResult;
   const ageAtLookupMs = lookup.atMs - chat.atMs;
-  if (ageAtLookupMs < 1000 * Math.max(...otherTtls)) return missing;
-  return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missing.evidence, { because: 'expired' });
+  if (ageAtLookupMs < 1000 * Math.max(...otherTtls)) return missingEntryResult;
+  return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missingEntryResult.evidence, {
+    because: 'expired',
+  });
 }
 
 /**
- * Compares the TTL of a node's cache entries with that of the other nodes. A much shorter TTL is within the declared maximum, but causes
- * cache misses on the other nodes. The node fails only if most of the others, and at least 2, agree.
+ * Compares the TTL of a node's cache entries with the TTL of the other nodes. A much shorter TTL is within the declared maximum, but causes
+ * cache misses on the other nodes. The node fails only if most of the other nodes, and at least 2, have the usual TTL.
  *
- * @param written the result of the node's write test, which is returned unless the TTLs change it
+ * @param writeResult the result of the test that the node writes to the cache. It is returned unchanged if the TTLs show nothing new.
  */
 export function* judgeLifetime(
   ctx: CheckContext,
   node: string,
-  written: TestResult<SharedCacheKind>,
+  writeResult: TestResult<SharedCacheKind>,
 ): Judging<TestResult<SharedCacheKind>> {
-  if (written.code === 'key-nowhere') return yield* unlessExpired(ctx, node, written);
-  if (written.status !== 'pass' || probedNodes(ctx.cluster).length <= MIN_AGREEING_NODES) return written;
+  if (writeResult.code === 'key-nowhere') return yield* unlessExpired(ctx, node, writeResult);
+  if (writeResult.status !== 'pass' || probedNodes(ctx.cluster).length <= MIN_AGREEING_NODES) return writeResult;
   const lifetimeByNode = yield* lifetimes(ctx, undefined);
   const lifetime = lifetimeByNode.get(node);
   const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
   const usual = Math.max(0, ...otherTtls);
   const agreeing = otherTtls.filter((otherTtl) => otherTtl >= SAME_TTL_RATIO * usual).length;
   const doOthersAgree = agreeing >= MIN_AGREEING_NODES && agreeing * 2 > otherTtls.length;
-  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return written;
+  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return writeResult;
   const ttl = lifetime.remaining;
   const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
-  return fail('ttl-too-short', reason, written.evidence, { ttl, usual });
+  return fail('ttl-too-short', reason, writeResult.evidence, { ttl, usual });
 }

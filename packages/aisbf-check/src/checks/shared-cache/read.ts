@@ -61,28 +61,26 @@ export function* judgeRepetition(
     const reason = `${node} and ${writer} have different endpoints, so they share no entry of that provider`;
     return unknown('inconclusive', reason, endpoint.value.evidence, { ...data, because: 'endpoint-differs' });
   }
-  // Copy the settings with which the runner protects providers. `sentinel` names a group of chats that are sent one at a time.
-  const { providers, sentinel } = entry.chat.chat ?? {};
+  // The repetition keeps the settings with which the runner protects providers. `sentinel` names a group of chats that are sent one at a time.
+  const writersRequest = entry.chat;
+  const { providers, sentinel } = writersRequest.chat ?? {};
   const group = sentinel === undefined ? {} : { sentinel };
   const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, ...group, promptOf: toNode(writer) });
   if (request === undefined) return notEvaluated('withheld', 'the chat cannot be repeated', [], { because: 'not-asked' });
-  const chat = yield* sendAndJudgeChat(ctx, request);
-  if (chat.code === 'no-answer' || chat.status === 'not-evaluated') return chat;
-  const evidence = [request.key, entry.chat.key];
-  const writersCompletion = yield* sendForCompletion(entry.chat);
+  const chatResult = yield* sendAndJudgeChat(ctx, request);
+  if (chatResult.code === 'no-answer' || chatResult.status === 'not-evaluated') return chatResult;
+  const evidence = [request.key, writersRequest.key];
+  const writersCompletion = yield* sendForCompletion(writersRequest);
   const readersCompletion = yield* sendForCompletion(request);
   if (writersCompletion === undefined || readersCompletion === undefined)
-    return unknown('inconclusive', `the repeated chat through ${node} did not complete: ${chat.reason}`, evidence, {
+    return unknown('inconclusive', `the repeated chat through ${node} did not complete: ${chatResult.reason}`, evidence, {
       ...data,
       because: 'chat-not-completed',
-      chat: chat.code,
+      chat: chatResult.code,
     });
   // Some providers derive the id from the current second, so the text must match too.
-  if (
-    writersCompletion.id !== undefined &&
-    writersCompletion.id === readersCompletion.id &&
-    writersCompletion.text === readersCompletion.text
-  )
+  const hasSameId = writersCompletion.id !== undefined && writersCompletion.id === readersCompletion.id;
+  if (hasSameId && writersCompletion.text === readersCompletion.text)
     return pass(`${node} serves the completion that ${writer} cached`, evidence, data);
   if (yield* mayHaveExpired(entry, request))
     return notApplicable('inconclusive', `the entry of ${writer} expired before ${node} could read it`, evidence, {
@@ -94,14 +92,14 @@ export function* judgeRepetition(
 
 /** Judges whether a node serves a response that another node has put into the cache. */
 export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
-  const written = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
-  const others = othersOf(ctx, node);
-  for (const writer of others) {
-    const entry = written.get(writer)?.entry;
+  const writeResults = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
+  const otherNodes = othersOf(ctx, node);
+  for (const writer of otherNodes) {
+    const entry = writeResults.get(writer)?.entry;
     if (entry !== undefined) return yield* judgeRepetition(ctx, node, writer, entry);
   }
   // If no other node could write because the cluster file lacks a key, the read test gets the same result.
-  const results = others.flatMap((writer) => written.get(writer)?.verdict ?? []);
+  const results = otherNodes.flatMap((writer) => writeResults.get(writer)?.verdict ?? []);
   const [first] = results;
   if (first !== undefined && results.every(isSkippedForMissingSetting)) return first;
   return needMissing('another writer', `no other node wrote a cache entry that ${node} could read`);

@@ -24,20 +24,18 @@ import type { SharedCacheKind } from './kind.js';
 import { cacheWritingChats } from './writers.js';
 
 // The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
-// - A "writer" is an identity and a model, taken from a declared route, whose chat should write such an entry.
-// - A "bracket" is a probe with 2 steps: it sends the chat, and then reads the TTL of the expected Redis key.
-// - A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`. `end` stops the test case with
-//   a result, like `throw`, and `attempt` catches that.
-// - `sharedAcrossCases` memoizes such a function, so that all test cases of a run share one execution for each node.
+// Each `yield*` waits for responses, like `await`. `end` stops the test case with a result, like `throw`, and `attempt` catches that.
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
+  /** The identity and the model of the chat, taken from a declared route. */
   readonly writer: CachedModel;
   /** The provider's endpoint, which is part of the Redis key. */
   readonly endpoint: string;
   readonly key: string;
 }
 
+/** Sends one compound probe, the `bracket`. It sends the chat and then reads the TTL of the expected Redis key. */
 function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
   const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
@@ -45,15 +43,18 @@ function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, wr
   return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
 
-/** Whether the chat completed, even if it was another check that sent it. */
+/** Whether the chat completed. Another check may have sent the chat. */
 function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judging<boolean> {
-  // If the bracket has no response, wait until all other test cases are idle (`afterAll`), and see whether one of them sent the same chat.
-  // `chat.key` identifies the request in the run. It is not a Redis key.
-  const wasSent = outcome.kind === 'answered' || (yield* afterAll()).get(chat.key) !== undefined;
-  return wasSent && (yield* sendAndJudgeChat(ctx, chat)).status === 'pass';
+  if (outcome.kind !== 'answered') {
+    // Wait until all other test cases are idle, because one of them may have sent the same chat.
+    const responses = yield* afterAll();
+    if (responses.get(chat.key) === undefined) return false;
+  }
+  const chatResult = yield* sendAndJudgeChat(ctx, chat);
+  return chatResult.status === 'pass';
 }
 
-/** Tries the writers in order. Returns the first chat that completes, or else the last one sent. Ends the test case if none can be sent. */
+/** Sends the chat of each writer until one completes, and returns the last attempt. Ends the test case if no chat can be sent. */
 function* firstToComplete(
   ctx: CheckContext,
   redis: RedisTarget,
@@ -82,7 +83,7 @@ function judgeTtl(redis: RedisTarget, node: string, ttl: number, evidence: reado
   return pass(`a chat through ${node} is cached under ${redis.responsePrefix} for ${ttl} s`, evidence, { ttl });
 }
 
-/** Looks for the entry under the default prefix and those of other environments. It is the fallback if Redis has too many keys to scan. */
+/** Looks for the entry under the default prefix and the prefixes of other environments. This is the fallback if Redis is too large to scan. */
 function* findUnderKnownPrefixes(ctx: CheckContext, redis: RedisTarget, key: string): Judging<string | undefined> {
   const knownPrefixes = [
     ctx.contract.defaultResponsePrefix,
@@ -187,6 +188,7 @@ function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedMode
   return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
 }
 
+/** Runs the write test on a node. `sharedAcrossCases` memoizes the result, so that all test cases share one test for each node. */
 const firstWriteBy = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWrite(ctx, node, cacheWritingChats(ctx)));
 
 /** The codes of a write that left an entry somewhere in the declared Redis. */
@@ -195,7 +197,7 @@ const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'k
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = sharedAcrossCases(
-  // `sharedAcrossCases` memoizes by this string. It is constant, so this runs once for all test cases of a run.
+  // The memoization key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
     return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);
@@ -203,12 +205,12 @@ const isFirstWriteOfAnyNodeInRedis = sharedAcrossCases(
 );
 
 /**
- * Sends a chat through a node, and judges the entry that it left in the declared Redis. A route can have `enable_response_cache: false`, so
- * if the first route leaves no entry on any node, the other routes decide.
+ * Sends a chat through a node, and judges the entry that the chat left in the declared Redis. A route can disable caching with
+ * `enable_response_cache: false`. So if the first writer leaves no entry on any node, the remaining writers are tried.
  */
 export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<CacheWriteResult> {
   const first = yield* firstWriteBy(ctx, node);
   if (first.verdict.code !== 'key-nowhere' || (yield* isFirstWriteOfAnyNodeInRedis(ctx, undefined))) return first;
-  const others = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));
-  return others.find(isInRedis) ?? first;
+  const furtherWrites = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));
+  return furtherWrites.find(isInRedis) ?? first;
 });

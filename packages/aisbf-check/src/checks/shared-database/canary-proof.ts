@@ -9,9 +9,12 @@ import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js'
 import { isDeactivated } from '../scenarios/token-owner.js';
 import type { SharedDatabaseKind } from './kind.js';
 
+/** The value of `rung`, the result field that says which database test decided. This test is named after the permission that it needs. */
+const CANARY_TEST = 'mutates' as const;
+
 /**
  * Judges whether a node knows a canary row: a token that this run has just inserted into the declared database. Returns undefined if the
- * permission or the test user for that is missing. In the data of a result, `rung: 'mutates'` records that this test decided.
+ * run lacks the permission or the test user to insert the row.
  */
 export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const canary = yield* insertAndTryCanaryRow(ctx, undefined);
@@ -25,7 +28,7 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   const { before, problems, removed: deletedRows } = observation.outcome.answer;
   if (sqlCountOf(before[0]) !== 1) {
     const reason = `no canary row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
-    return unknown('query-failed', reason, [bracket.key], { rung: 'mutates', problems });
+    return unknown('query-failed', reason, [bracket.key], { rung: CANARY_TEST, problems });
   }
   const probe = bracket.stimuli.find(({ to }) => to.kind === 'node' && to.id === node);
   if (probe === undefined) return undefined;
@@ -35,20 +38,21 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   const evidence = [probe.key, bracket.key];
   const { status } = http;
   const { refusal } = reading;
-  // The node rejects a user token on a global path either way, but its message shows whether it found the row.
+  // The probe uses a path that is closed to user tokens. The node's rejection shows whether it found the row.
   if (refusal === 'user-token-on-global-path')
-    return pass(`${node} knows the canary row in the declared database`, evidence, { rung: 'mutates' });
+    return pass(`${node} knows the canary row in the declared database`, evidence, { rung: CANARY_TEST });
   if (refusal === 'unknown-token') {
     if (deletedRows === 0) return canaryVanishedResult(bracket.key);
     if (yield* isDeactivated(canary.identity)) return undefined;
-    return fail('row-not-seen', `${node} does not know the canary row in the declared database`, evidence, { rung: 'mutates', status });
+    return fail('row-not-seen', `${node} does not know the canary row in the declared database`, evidence, { rung: CANARY_TEST, status });
   }
   if (status >= 200 && status < 300)
     return unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, evidence, {
       because: 'authentication-off',
       status,
     });
-  const data = { rung: 'mutates' as const, status, expected: 403, ...omitUndefined({ refusal }) };
+  const data = { rung: CANARY_TEST, status, expected: 403, ...omitUndefined({ refusal }) };
+  // `garbage` is the result code for a response that this tool does not recognize.
   if (status === 403) return fail('garbage', `${node} rejects the canary token with an unexpected message`, evidence, data);
   return fail('unexpected-status', `${node} returns ${status} for the canary token`, evidence, data);
 }

@@ -24,61 +24,69 @@ import { judgeVisibleSchemas } from './visible.js';
 
 const CHECK = 'shared-database';
 
-/** Returns the permissions that would each allow a proof with this cluster file. Reading alone cannot tell a database from its copy. */
+/** The statements delete leftover rows, and then insert, count and delete the canary row. */
+const SQL_STATEMENTS_PER_CANARY = 4;
+/** The usage rows are counted, the chat is sent, and the rows are counted again. */
+const REQUESTS_PER_USAGE_CHAT = 3;
+
+/** Returns the permissions that would each allow a proof with this cluster file. A read-only test cannot tell a database from its copy. */
 const provingEffects = (ctx: CheckContext): readonly Effect[] => [
   ...(settingMissingForCanary(ctx) === undefined ? ['mutates' as const] : []),
   ...(chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
 /** Returns the failure of the read-only test, if any. That test finds out whether the node knows an existing token. */
-function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
-  if (known.kind === 'ended') return known.verdict;
-  const { value: knowsToken } = known.value;
+function failureByReading(existingTokenTest: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
+  if (existingTokenTest.kind === 'ended') return existingTokenTest.verdict;
+  const { value: knowsToken } = existingTokenTest.value;
   if (knowsToken) return undefined;
   const reason = `${node} does not know a token that the declared database holds as active`;
-  return fail('token-unknown', reason, known.value.evidence, { rung: 'read' });
+  // `rung` records which test decided.
+  return fail('token-unknown', reason, existingTokenTest.value.evidence, { rung: 'read' });
 }
 
 /** Returns the result when no proof was possible, and names the permission or key that would allow one. */
 function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
   const effects = provingEffects(ctx);
-  const missing = settingMissingForCanary(ctx);
-  if (effects.length === 0 && missing !== undefined)
-    return skippedForMissingSetting(missing, `reading alone cannot prove that ${node} uses the declared database`);
+  const missingSetting = settingMissingForCanary(ctx);
+  if (effects.length === 0 && missingSetting !== undefined)
+    return skippedForMissingSetting(missingSetting, `reading alone cannot prove that ${node} uses the declared database`);
   const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
   const notAllowed = effects.filter((effect) => !isEffectAllowed(ctx, effect));
   return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow: notAllowed.join(' or ') });
 }
 
 /** Whether the database dropped the connection. */
-const isDropped = ({ code, data }: TestResult): boolean =>
+const isConnectionDropped = ({ code, data }: TestResult): boolean =>
   code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
 
 /**
- * Tests a node in up to 3 ways: whether it knows an existing token (read-only), whether it knows a newly inserted canary row, and whether its
- * chat writes a usage row. The last is the fallback if no canary row can be inserted.
+ * Tests a node in up to 3 steps:
+ * 1. The node must know an existing token. This test is read-only.
+ * 2. The node must know a newly inserted canary row.
+ * 3. If no canary row can be inserted, a chat through the node must write a usage row.
  */
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
   if (isAuthenticationOff(ctx.cluster))
     return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
-  const known = yield* attempt(knowsActiveToken(ctx, node));
+  const existingTokenTest = yield* attempt(knowsActiveToken(ctx, node));
   const withTokenKnowledge = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
-    known.kind === 'value' ? withData(result, { knowsDeclaredToken: known.value.value }) : result;
-  const immediate = yield* proveByCanaryRow(ctx, node);
+    existingTokenTest.kind === 'value' ? withData(result, { knowsDeclaredToken: existingTokenTest.value.value }) : result;
+  const immediateResult = yield* proveByCanaryRow(ctx, node);
   // A node that misses the new row may read from a lagging replica. If it misses an existing token too, it is on another database.
-  const missesExistingToken = known.kind === 'value' && !known.value.value;
-  const mayBeLate = immediate?.code === 'row-not-seen' && !missesExistingToken;
-  const late = mayBeLate ? yield* proveByLateRow(ctx, node) : undefined;
-  const canary = late ?? immediate;
+  const missesExistingToken = existingTokenTest.kind === 'value' && !existingTokenTest.value.value;
+  const mayBeLate = immediateResult?.code === 'row-not-seen' && !missesExistingToken;
+  const lateResult = mayBeLate ? yield* proveByLateRow(ctx, node) : undefined;
+  const canary = lateResult ?? immediateResult;
   // A canary row that vanished proves nothing, and must not hide a failure of the read-only test.
-  if (canary?.code === 'row-vanished' && known.kind === 'value') return failureByReading(known, node) ?? canary;
+  if (canary?.code === 'row-vanished' && existingTokenTest.kind === 'value') return failureByReading(existingTokenTest, node) ?? canary;
   if (canary !== undefined && canary.status !== 'unknown') return withTokenKnowledge(canary);
-  const readFailure = failureByReading(known, node);
+  const readFailure = failureByReading(existingTokenTest, node);
   if (readFailure?.status === 'fail') return readFailure;
   const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
   const usage = needsUsage ? yield* proveByUsageRow(ctx, node) : undefined;
   // A database that has just dropped this run's write may have dropped the node's write as well.
-  if (usage?.code === 'usage-not-written' && canary !== undefined && isDropped(canary)) return canary;
+  if (usage?.code === 'usage-not-written' && canary !== undefined && isConnectionDropped(canary)) return canary;
   // A usage row must not hide that the database denied the permission to insert the canary row.
   if (canary?.code === 'store-access' && usage?.status !== 'fail') return canary;
   const results = [usage, canary, readFailure].filter((result) => result !== undefined);
@@ -110,19 +118,16 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
       const tables = Object.keys(ctx.contract.requiredColumns).length;
       return { requests: 1 + tables + ctx.contract.inventoryQueries.length, completions: 0 };
     }
-    const users = userIdentities(ctx.cluster).length;
-    const requestsPerCanary = 4 + probedNodes(ctx.cluster).length;
+    // Each user's token is looked up in the database, and one token is sent to the node.
+    const readOnlyRequests = userIdentities(ctx.cluster).length + 1;
+    const requestsPerCanary = SQL_STATEMENTS_PER_CANARY + probedNodes(ctx.cluster).length;
     const usageChats = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
-    // A usage chat takes 3 requests: a count of the rows, the chat, and another count.
-    return {
-      requests:
-        users + 1 + (mayInsertCanary(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0) + usageChats * 3,
-      completions: usageChats,
-    };
+    const canaryRequests = mayInsertCanary(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0;
+    return { requests: readOnlyRequests + canaryRequests + usageChats * REQUESTS_PER_USAGE_CHAT, completions: usageChats };
   },
   worstCaseParts(testCase, ctx) {
     const { requests, completions } = sharedDatabase.worstCase(testCase, ctx);
-    // All test cases share one canary row, which every node is probed for.
+    // All test cases share one canary row and its probes to the nodes, so these probes are counted only once.
     const canaryProbes =
       testCase.node !== undefined && mayInsertCanary(ctx) ? writableUsers(ctx).length * probedNodes(ctx.cluster).length : 0;
     return canaryProbes === 0

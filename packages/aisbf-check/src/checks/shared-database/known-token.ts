@@ -17,9 +17,10 @@ import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js'
 /** Builds the query that counts the active rows with an identity's token: 0 or 1. */
 export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRequest {
   const usersHaveActiveColumn = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
+  const condition = `t.token = ? AND t.is_active = 1${usersHaveActiveColumn ? ' AND u.is_active = 1' : ''}`;
   return sqlRequest({
     title: `whether the database holds the token of ${identity.id} as active`,
-    sql: `SELECT COUNT(*) AS n FROM user_api_tokens t JOIN users u ON u.id = t.user_id WHERE t.token = ? AND t.is_active = 1${usersHaveActiveColumn ? ' AND u.is_active = 1' : ''}`,
+    sql: `SELECT COUNT(*) AS n FROM user_api_tokens t JOIN users u ON u.id = t.user_id WHERE ${condition}`,
     params: [{ tokenOf: identity.id }],
     factors: { identity: identity.id },
   });
@@ -45,7 +46,10 @@ const activeIdentity = sharedAcrossCases(
   },
 );
 
-/** Whether the node knows a token that is active in the declared database. A copy of the database has it too, so `true` proves nothing. */
+/**
+ * Whether the node knows a token that is active in the declared database. `false` shows that the node uses another database.
+ * `true` is no proof of the opposite, because a copy of the database would hold the same token.
+ */
 export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Reading<boolean>> {
   const active = yield* activeIdentity(ctx, undefined);
   const request = tokenProbe(ctx, toNode(node), asIdentity(active.value.id));
@@ -63,7 +67,8 @@ export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Read
         status,
       }),
     );
+  // `garbage` is the result code for a response that this tool does not recognize.
   const code = status === 403 || status === 401 ? 'garbage' : 'unexpected-status';
-  // `rung` records which of the database tests decided.
+  // `rung: 'read'` records that the read-only test decided.
   return end(fail(code, `${node} returns ${status} to a user token`, evidence, { rung: 'read', status, expected: 403 }));
 }

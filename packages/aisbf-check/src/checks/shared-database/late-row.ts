@@ -7,7 +7,10 @@ import { convergenceWindowMs, whyChangesAreForbidden } from '../scenarios/conver
 import { type ChangeName, changeNames, changeTokenAndPollNodes } from '../scenarios/token-lifecycle.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** Returns the changes to make to a test token. If the check `revocation` may run, its changes are reused, so that nothing more is sent. */
+/**
+ * Returns the changes to make to a test token. This test only needs the token to be added. But if the check `revocation` may run, it makes
+ * all changes anyway. Requesting the same changes lets both checks share one probe.
+ */
 const changesFor = (ctx: CheckContext): readonly ChangeName[] => (whyChangesAreForbidden(ctx) === undefined ? changeNames : ['added']);
 
 /** Returns the maximum number of requests that polling one node takes. */
@@ -25,9 +28,10 @@ export function* proveByLateRow(ctx: CheckContext, node: string): Judging<TestRe
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;
   const added = outcome.answer.changes.find(({ name }) => name === 'added');
   const nodePolling = added?.watched.find((polling) => polling.node === node);
+  // The time until the node first responded that it knows the token.
   const shownMs = nodePolling?.shown?.cameMs;
   if (shownMs === undefined) return undefined;
   const reason = `${node} knows a new row of the declared database after ${(shownMs / 1000).toFixed(1)} s`;
-  // `rung` records that a test which writes to the database decided.
+  // `rung` records which database test decided. `mutates` stands for the test that inserts a token.
   return pass(reason, [pollingProbe.key], { rung: 'mutates', shownMs });
 }

@@ -25,20 +25,20 @@ function failureOf({ question: request, outcome }: Observation): ProbeResult | u
 
 /** Judges the database itself: the required columns must exist, and the queries that list its contents must succeed. */
 export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
-  const columns = columnsRequest(ctx);
-  const observations = yield* observeAll([columns, ...inventoryRequests(ctx)]);
-  const found = yield* missingColumns(ctx, undefined);
-  const missing = found?.columns;
+  const columnsQuery = columnsRequest(ctx);
+  const observations = yield* observeAll([columnsQuery, ...inventoryRequests(ctx)]);
+  const columnReport = yield* missingColumns(ctx, undefined);
+  const missing = columnReport?.columns;
   if (missing !== undefined && Object.keys(missing).length > 0) {
     const descriptions = Object.entries(missing).map(([table, names]) => `${table}(${names.join(', ')})`);
-    return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columns.key], { missing });
+    return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columnsQuery.key], { missing });
   }
   const queryFailures = observations.flatMap((observation) => failureOf(observation) ?? []);
-  // A hidden column is one that the database account may not read.
-  const accessFailures = found?.hidden.map(({ verdict }) => verdict) ?? [];
+  // `hidden` lists the tables that the database account may not read.
+  const accessFailures = columnReport?.hidden.map(({ verdict }) => verdict) ?? [];
   const result = worst([...queryFailures, ...accessFailures]);
   if (result !== undefined) return result;
-  if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columns.key], { query: columns.sql });
+  if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columnsQuery.key], { query: columnsQuery.sql });
   const evidence = observations.map(({ question: request }) => request.key);
   return pass('the declared database has all required columns, and its inventory queries succeed', evidence);
 }

@@ -24,7 +24,7 @@ export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestR
     return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
       chat: completion.code,
     });
-  // `risen` is the number of rows that the chat added. `rung` records that this test, which spends a completion, decided.
+  // `risen` is the number of rows that the chat added. `rung` records which database test decided, and `spends` stands for this test.
   const risen = usageRowsAdded(outcome);
   if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
   const data = { rung: 'spends' as const, risen };

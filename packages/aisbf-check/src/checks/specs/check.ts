@@ -13,21 +13,23 @@ import { missingSettingReason } from '../core/declare.js';
 import { notEvaluated } from '../core/results.js';
 import { destinationOf } from '../scenarios/route-chat.js';
 
-// This check runs the user's specs. It deals with 3 things:
-// - A spec is what the user writes in YAML: requests and their expected responses.
-// - A test case only names one execution of a spec: the spec's name (in `part`), an identity, and a node or the balancer.
-// - A test (`SpecTest`) is a test case with its spec looked up, so that it can be run.
+// This check runs the user's specs. A spec is a YAML description of requests and their expected responses.
 
-/** Returns the test that a test case names, or undefined if the cluster has no such spec. */
+/**
+ * Looks up the spec of a test case, and returns everything that is needed to run it. The test case holds only names: the spec's name (in
+ * `part`), an identity, and a node. Returns undefined if the cluster has no such spec.
+ */
 function testOf(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const spec = specOf(ctx.cluster, testCase);
   return spec && { ctx, spec, identity: testCase.identity ?? NOBODY, origin: destinationOf(testCase) };
 }
 
-/** Returns the test that a test case names, or undefined if it is skipped and so sends nothing. `whyNotRun` returns the result of a skipped test. */
+/** Like {@link testOf}, but also returns undefined if the spec is skipped and so sends nothing. */
 export function runnableTest(ctx: CheckContext, testCase: TestCase): SpecTest | undefined {
   const test = testOf(ctx, testCase);
-  return test === undefined || whyNotRun(ctx, test.spec, test.identity) !== undefined ? undefined : test;
+  if (test === undefined) return undefined;
+  const skippedResult = whyNotRun(ctx, test.spec, test.identity);
+  return skippedResult === undefined ? test : undefined;
 }
 
 /** Returns an upper bound of what a test case sends, in parts that test cases may share. */
