@@ -10,8 +10,8 @@ import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
 // Defines the findings for declared routes that are missing or empty, or that miss their expectations.
-// A route is a model name that applications call. It refers to an "item" of AISBF's configuration, which is of one of 3 kinds: a provider,
-// a rotation (which chooses among providers) or an autoselect (which chooses among rotations). `cell` says what a test case tested.
+// A route is a model name that applications call. It refers to an "item" of AISBF's configuration: a provider, a rotation (which chooses
+// among providers) or an autoselect (which chooses among rotations).
 // `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
 
@@ -61,7 +61,7 @@ const REQUIRED_KINDS = {
   autoselect: ['provider', 'rotation', 'autoselect'],
 } as const;
 
-/** A kind is "empty" if no node has any item of it. Returns the declared routes that need an empty kind, each with those `kinds`. */
+/** Returns the declared routes that need a kind of item which no node has, such as any rotation. `kinds` lists those empty kinds. */
 const routesOfEmptyKinds = memoizePerObject((view: RunView) =>
   declaredItems(view)
     .map((declared) => ({ ...declared, kinds: intersection(REQUIRED_KINDS[declared.item.kind], kindsThatNoNodeHas(view)) }))
@@ -90,10 +90,10 @@ export const configurationEmpty = {
     where: (testCase, view) => isFailedCase(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
     when(match) {
       const { view, cases } = match;
-      // If only one rotation or autoselect is affected, `route-missing` reports it, even if it was the only item of its kind.
-      const items = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
+      // The finding `route-missing` is a better fit if only 1 rotation or autoselect is affected.
+      const affectedItems = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
       const someRouteWorks = cases.some((testCase) => isChat(testCase) && isPassedCase(testCase) && needsEmptyKind(testCase, view));
-      return !someRouteWorks && (items.length > 1 || emptyKinds(match).includes('provider'));
+      return !someRouteWorks && (affectedItems.length > 1 || emptyKinds(match).includes('provider'));
     },
     suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILE_BY_KIND[kind])),
     explains: (match) =>

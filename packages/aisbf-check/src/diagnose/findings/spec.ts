@@ -14,7 +14,7 @@ export const specFails = {
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
 } as const satisfies FindingDefinition;
 
-/** The failures can be traced to components, the {suspects}. {specsFail} is a phrase that says which specs fail. */
+/** The failures can be traced to components, the {suspects}. The placeholder {specsFail} begins the title and says which specs fail. */
 export const specFailsOnComponent = {
   id: 'spec-fails-on-component',
   title: '{specsFail} on {suspects}',

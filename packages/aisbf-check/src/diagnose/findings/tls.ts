@@ -4,13 +4,13 @@ import { showCertificateCommand } from '../describe/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
 // Defines the findings for TLS certificates and protocol versions.
-// `variants` override fields in special cases. Code elsewhere detects the certificate findings, and picks the variant by where the certificate is
-// served. {place} and {places} name those servers. The variants named `defect` are for a certificate that OpenSSL rejects as too weak.
+// A definition's `variants` override some of its fields. The certificate findings have no `detect`, because code elsewhere detects them.
+// That code picks the variant by the servers that have the certificate ({place}, {places}), and a `defect` variant if the certificate is too weak.
 
 const REISSUE_CHECK =
   'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 
-/** Describes the TLS version that each failing node offers. The result of the check holds that version in the field `value`. */
+/** Describes the TLS version that each failing node offers. The test result stores the version in its field `value`. */
 function offeredVersions({ failures }: Match): readonly string[] {
   const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));

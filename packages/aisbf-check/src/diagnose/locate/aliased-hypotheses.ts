@@ -13,7 +13,7 @@ function randomWeight(stratum: number, seed: number): number {
   return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
 }
 
-/** A hypothesis with a fingerprint of its shares: `first` and `second` are 2 independent random projections. */
+/** A hypothesis with a fingerprint of its shares. The fingerprint consists of 2 independent random projections, `first` and `second`. */
 export interface Projected {
   readonly hypothesis: Hypothesis;
   readonly first: number;
@@ -22,7 +22,7 @@ export interface Projected {
   readonly largest: number;
 }
 
-/** Computes the fingerprint: the mean of each set of random weights, weighted by the shares. Proportional shares give equal means. */
+/** Computes the fingerprint. Each projection is a weighted mean of random numbers, so hypotheses with proportional shares get the same one. */
 function project(hypothesis: Hypothesis, weights: readonly Float64Array[], shareValues: readonly number[]): Projected {
   const { strata, shares } = hypothesis.members;
   const [firstWeights, secondWeights] = weights;
@@ -48,8 +48,8 @@ const SEEDS = [0x10001, 0x20002];
 const ROUNDING_TOLERANCE = 1e-11;
 
 /**
- * Groups the hypotheses that are aliased, which means that no observation can distinguish them. They cover the same strata with
- * proportional shares, so a different failure rate makes up for the proportion. Random projections avoid a pairwise comparison.
+ * Groups the "aliased" hypotheses, which no observation can distinguish. Aliased hypotheses cover the same strata with proportional shares.
+ * For example, a share of 0.5 with a failure rate of 0.8 looks like a share of 1 with a rate of 0.4. Fingerprints avoid comparing every pair.
  */
 export function groupAliasedHypotheses(
   hypotheses: readonly Hypothesis[],

@@ -3,8 +3,8 @@ import type { Model } from './models.js';
 import { marginalPosterior, type WeightedModel } from './posterior.js';
 import type { HypothesisGroup } from './suspects.js';
 
-// A suspect is a possible cause of failures, and its `parts` are the components that it blames. A model is a set of suspects that together
-// explain all failures. A rival is a suspect that another plausible model names instead. "Log evidence" is a model's log marginal likelihood.
+// Decides how certain it is that a suspect (a possible cause of failures) is a real cause. A model is a set of suspects that together explain
+// all failures. A model's `logEvidence` (log marginal likelihood) says how well it fits the observed failures.
 
 /** The confidence that a suspect is a cause, and the alternatives to it. */
 export interface SuspectAssessment {
@@ -14,25 +14,27 @@ export interface SuspectAssessment {
   readonly rate: number;
   /** The posterior probability that the suspect is a cause. */
   readonly share: number;
+  /** The suspects that other plausible models blame instead. */
   readonly rivals: readonly HypothesisGroup[];
 }
 
 /** A suspect is certain if it reaches this posterior probability and also leads by MIN_LOG_EVIDENCE_MARGIN. */
 const MIN_SURE_POSTERIOR = 0.98;
-/** The required lead over the models without the suspect. Log evidence is used, so that the prior cannot create the lead. */
+/** The required lead in log evidence over the models without the suspect. Evidence excludes the prior, so the lead must come from the data. */
 const MIN_LOG_EVIDENCE_MARGIN = 1.5;
 /** A model whose log evidence is lower by this much (a Bayes factor of 20) is ruled out. */
 const RULED_OUT_LOG_EVIDENCE = 3;
-/** Rivals are listed until they and the cause reach this posterior probability together. */
+/** Rivals are added to the list until their posterior probabilities and that of the suspect add up to this value. */
 const CREDIBLE_SET_POSTERIOR = 0.99;
 const MIN_RIVAL_POSTERIOR = 0.002;
 const MAX_RIVALS = 12;
 
 /** Returns the suspects that other plausible models name and the best model does not, with their posterior probabilities, highest first. */
-function rivalsIn(others: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
+function rivalsIn(otherModels: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
+  // The `parts` of a suspect are the components that it blames.
   const blamedByBest = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
-  for (const { model, share: posterior } of others) {
+  for (const { model, share: posterior } of otherModels) {
     if (model.logEvidence < best.logEvidence - RULED_OUT_LOG_EVIDENCE) continue;
     const newSuspects = model.suspects.filter(({ parts }) => parts.some((part) => !blamedByBest.has(part)));
     for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + posterior);
@@ -51,7 +53,7 @@ export function assessSuspect(
   weightedModels: readonly WeightedModel[],
   certainty: number,
 ): SuspectAssessment {
-  const share = Math.min(certainty, ...suspect.parts.map((part) => marginalPosterior(part, weightedModels)));
+  const posteriorOfSuspect = Math.min(certainty, ...suspect.parts.map((part) => marginalPosterior(part, weightedModels)));
   const rateIndex = best.rates[best.suspects.indexOf(suspect)] ?? 0;
   const rate = FAILURE_RATES[rateIndex] ?? 0;
   const modelsWithoutSuspect = weightedModels.filter(
@@ -60,14 +62,15 @@ export function assessSuspect(
   const hasCloseCompetitor = modelsWithoutSuspect.some(
     ({ model }) => model.suspects.length <= best.suspects.length && model.logEvidence > best.logEvidence - MIN_LOG_EVIDENCE_MARGIN,
   );
-  if (share >= MIN_SURE_POSTERIOR && !hasCloseCompetitor) return { suspect, isSure: true, rate, share, rivals: [] };
+  if (posteriorOfSuspect >= MIN_SURE_POSTERIOR && !hasCloseCompetitor)
+    return { suspect, isSure: true, rate, share: posteriorOfSuspect, rivals: [] };
   const rivals: HypothesisGroup[] = [];
-  let cumulativePosterior = share;
+  let cumulativePosterior = posteriorOfSuspect;
   for (const [rival, posterior] of rivalsIn(modelsWithoutSuspect, best)) {
     const isEnough = cumulativePosterior >= CREDIBLE_SET_POSTERIOR && rivals.length > 0;
     if (isEnough || posterior < MIN_RIVAL_POSTERIOR || rivals.length >= MAX_RIVALS) break;
     rivals.push(rival);
     cumulativePosterior += posterior;
   }
-  return { suspect, isSure: false, rate, share, rivals };
+  return { suspect, isSure: false, rate, share: posteriorOfSuspect, rivals };
 }

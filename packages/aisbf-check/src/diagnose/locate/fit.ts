@@ -41,17 +41,17 @@ function logLikelihoodsAlong(axis: number, { rates, noise }: Point, patterns: Pa
       const exposure = shares[pattern * suspectCount + suspect] ?? 0;
       otherPassChance *= 1 - failureRate * exposure;
     }
-    const share = axis === NOISE_AXIS ? 1 : (shares[pattern * suspectCount + axis] ?? 0);
+    const axisExposure = axis === NOISE_AXIS ? 1 : (shares[pattern * suspectCount + axis] ?? 0);
     const failures = failed[pattern] ?? 0;
     const successes = passed[pattern] ?? 0;
     // Requests that were not exposed add the same term at every value of the axis.
-    if (share === 0) {
+    if (axisExposure === 0) {
       const constantTerm = (failures > 0 ? failures * Math.log(1 - otherPassChance) : 0) + successes * Math.log(otherPassChance);
       for (let index = 0; index < grid.length; index += 1) logs[index] = (logs[index] ?? 0) + constantTerm;
       continue;
     }
     for (let index = 0; index < grid.length; index += 1) {
-      const passChance = otherPassChance * (1 - (grid[index] ?? 0) * share);
+      const passChance = otherPassChance * (1 - (grid[index] ?? 0) * axisExposure);
       logs[index] = (logs[index] ?? 0) + (failures > 0 ? failures * Math.log(1 - passChance) : 0) + successes * Math.log(passChance);
     }
   }
@@ -77,7 +77,10 @@ const MAX_ROUNDS = 15;
 /** The index in NOISE_RATES at which the search begins. */
 const INITIAL_NOISE_INDEX = 2;
 
-/** Maximizes the posterior by coordinate ascent, with every suspect starting at the rate index `start`. `height` is the log posterior reached. */
+/**
+ * Maximizes the posterior by coordinate ascent. Every suspect begins at the rate index `start`. Returns the peak that was reached, and its
+ * log posterior as `height`.
+ */
 function coordinateAscent(start: number, patterns: Patterns): { readonly point: Point; readonly height: number } {
   const point: Point = { rates: Array.from({ length: patterns.suspects }, () => start), noise: INITIAL_NOISE_INDEX };
   let height = Number.NEGATIVE_INFINITY;
@@ -95,7 +98,9 @@ function coordinateAscent(start: number, patterns: Patterns): { readonly point: 
     height = logs[noise] ?? height;
     if (!hasMoved) break;
   }
-  return { point, height: point.rates.reduce((sum, rate) => sum + (logPriorOfRates[rate] ?? 0), height) };
+  // So far the height includes only the prior of the noise.
+  const heightWithRatePriors = point.rates.reduce((sum, rate) => sum + (logPriorOfRates[rate] ?? 0), height);
+  return { point, height: heightWithRatePriors };
 }
 
 /** Fits the failure rates and the noise on a grid. With several suspects the likelihood can have several local maxima, so 2 starts are tried. */

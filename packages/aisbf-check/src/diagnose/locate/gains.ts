@@ -5,8 +5,7 @@ import type { Partition } from './patterns.js';
 import type { Strata } from './strata.js';
 
 // A model is a set of causes that explains failed requests. This file estimates quickly how much one more cause would improve a model.
-// A stratum is a set of requests with the same node, route and so on. The `ExposedStrata` of a cause are those that it can affect, each with
-// a probability of exposure (its "share"), stored as an index in the `ShareTable`. A pattern pools strata that a model treats alike.
+// A stratum is a set of requests with the same node, route and so on. Its "share" is the probability that its requests were exposed to a cause.
 
 /** Estimates the gain in log-likelihood from adding one more cause to a model, without refitting the model. */
 export interface Gains {
@@ -16,7 +15,7 @@ export interface Gains {
   readonly perFailure: number;
 }
 
-/** Returns the log-likelihood of a cause's passed requests at each failure rate. It does not depend on the other causes. */
+/** Returns the log-likelihood of the exposed requests that passed, at each failure rate of the cause. Other causes do not affect this term. */
 function logLikelihoodOfPasses<F extends string>(
   { strata, shares }: ExposedStrata,
   { passed }: Strata<F>,
@@ -39,13 +38,13 @@ function logLikelihoodOfPasses<F extends string>(
   return logLikelihoods;
 }
 
-/** Bounds for the noise, the rate of failures without a cause. Without the lower one, a single random failure would rule out every model. */
+/** Bounds for the noise, the rate of failures without a cause. Without the lower bound, a single random failure would rule out every model. */
 const MIN_NOISE = 0.003;
 const MAX_NOISE = 0.02;
 
 const noiseOf = ({ noise }: Model): number => Math.min(Math.max(NOISE_RATES[noise] ?? 0, MIN_NOISE), MAX_NOISE);
 
-/** Returns the probability that a request passes under the model, for each exposure pattern. */
+/** Returns the probability that a request passes under the model, for each pattern. A pattern pools the strata that the model treats alike. */
 function passChances(model: Model, { patterns }: Partition): Float64Array {
   return Float64Array.from({ length: patterns.count }, (_, pattern) => {
     let passChance = 1 - noiseOf(model);
@@ -68,7 +67,7 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
   return (model: Model): Gains => {
     const partition = models.partitionOf(model);
     const chances = passChances(model, partition);
-    // The share table can still grow when groups of nodes are formed. That is safe, because gains are never computed for such a group.
+    // The share table may grow later, when groups of nodes are formed. Gains are never computed for such a group, so this count is enough.
     const shareCount = shares.values.length;
     // There is one row for each combination of pattern and share. It holds the gain from one failure at each rate.
     const rows: Float64Array[] = [];
@@ -87,6 +86,7 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
     const usedRows = new Int32Array(failuresByRow.length);
     const estimateGains: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
       let usedRowCount = 0;
+      // Only the first `failing` strata have failures.
       for (let index = 0; index < members.failing; index += 1) {
         const stratum = members.strata[index] ?? 0;
         const pattern = partition.of[stratum] ?? 0;

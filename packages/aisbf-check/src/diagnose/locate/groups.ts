@@ -10,14 +10,14 @@ import { failuresOf, type HypothesisGroup } from './suspects.js';
 // Searches for components that fail as a group. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
 // A "gain" is the increase in log-likelihood from assuming one more cause. Every `rate` in this file is an index in FAILURE_RATES.
 
-/** `doubt` is the probability that a level was wrongly included in a group, or wrongly excluded from it. */
+/** `doubt` is the probability that the search wrongly put this level into a group, or wrongly left it out. */
 export interface Membership {
   readonly level: number;
   readonly doubt: number;
 }
 
 export interface Groups {
-  /** Returns the doubt about each level of the factor. `rate` is an index in the grid of failure rates. */
+  /** Returns the membership of each level of the factor, whether or not the level is in the group. */
   membershipsOf(group: HypothesisGroup, rate: number, gains: Gains): readonly Membership[];
   /** Returns the groups with the highest gain in log-likelihood, best first. */
   propose(gains: Gains): readonly { readonly suspect: HypothesisGroup; readonly gain: number }[];
@@ -32,8 +32,8 @@ const groupKey = (levels: readonly GroupLevel[]): string =>
     .join();
 
 /**
- * Finds groups of levels of one factor that fail together, such as 3 of 20 nodes. At a given failure rate each level contributes its own
- * log-likelihood, so the best group of size k is the top k levels and no subset search is needed. Its penalty is log(n choose k).
+ * Finds groups of levels of one factor that fail together, such as 3 of 20 nodes. At a given failure rate, the gains of the levels are
+ * independent. The best group of size k therefore consists of the k levels with the highest gains. Its prior is divided by (n choose k).
  */
 export function groupsOf<F extends string>(
   factor: F | undefined,
@@ -51,8 +51,8 @@ export function groupsOf<F extends string>(
   /** Returns the suspect (a possible cause) for a group. The same group always gives the same object. */
   const suspectOf = (members: readonly GroupLevel[]): HypothesisGroup => {
     const id = groupKey(members);
-    const known = cache.get(id);
-    if (known !== undefined) return known;
+    const cached = cache.get(id);
+    if (cached !== undefined) return cached;
     const sortedLevels = members.map(({ level }) => level).toSorted((a, b) => a - b);
     const exposedStrata = unionOfGroupLevels(members, strata, shares);
     const suspect = {
@@ -85,6 +85,7 @@ export function groupsOf<F extends string>(
     membershipsOf: ({ parts: memberIds }, rate, gains) => {
       // Adding 0.5 to both counts keeps the odds finite.
       const priorLogOdds = Math.log((memberIds.length + 0.5) / (levels.length - memberIds.length + 0.5));
+      // Only the requests whose level is known count as evidence.
       return levels.map(({ level, known: knownStrata }) => {
         const membershipLogOdds = (gains.of(knownStrata)[rate] ?? 0) + priorLogOdds;
         const isMember = memberIds.includes(String(level));
@@ -94,7 +95,7 @@ export function groupsOf<F extends string>(
     },
     propose: (gains) => {
       if (possibleSizeCount < 1) return [];
-      const levelGains = levels.map(({ known }) => gains.of(known));
+      const levelGains = levels.map(({ known: knownStrata }) => gains.of(knownStrata));
       const found = FAILURE_RATES.map((_, rate) => bestGroupAtRate(rate, levelGains)).toSorted((a, b) => b.gain - a.gain);
       // A Map keeps the last value of a key, so the reversal keeps the highest gain of each group.
       const distinct = new Map(found.toReversed().map((group) => [groupKey(group.members), group]));

@@ -8,7 +8,7 @@ import { stratify } from './strata.js';
 // The entry point of the statistical search for the causes of failed requests. Requests are compared by factors (such as node or route), and a
 // level is one value of a factor (such as aisbf-2). An observation says that `failed` out of `of` requests with the same levels failed.
 
-/** A cause affects the requests that have all these levels. Levels of the same factor are alternatives. An empty list means all requests. */
+/** A cause affects the requests that match it in every factor. For example, [node a, node b, route x] is route x on node a or b. [] is all requests. */
 export type LocatedCause<F extends string> = readonly Level<F>[];
 
 /** One cause that was found, and how certain it is. */
@@ -37,11 +37,11 @@ export interface Located<F extends string> {
 /** A level is not reported as doubtful if the probability of error is at most this. */
 const NEGLIGIBLE_DOUBT = 0.002;
 
-function attributeToNoise<F extends string>(observations: readonly Observation<F>[], share: number): Located<F> {
+function attributeToNoise<F extends string>(observations: readonly Observation<F>[], posterior: number): Located<F> {
   const failures = [...observations.keys()].filter((index) => (observations[index]?.failed ?? 0) > 0);
   const failed = observations.reduce((sum, observation) => sum + observation.failed, 0);
   const total = observations.reduce((sum, { of }) => sum + of, 0);
-  return { kind: 'unattributed', cause: [], doubtful: [], rate: failed / total, rivals: [], share, failures };
+  return { kind: 'unattributed', cause: [], doubtful: [], rate: failed / total, rivals: [], share: posterior, failures };
 }
 
 function kindOf(isSure: boolean, causeLevels: readonly number[], aliasCount: number): Located<string>['kind'] {
@@ -66,14 +66,17 @@ export function locate<F extends string>(observations: readonly Observation<F>[]
   const levelsAt = (levels: readonly number[]): LocatedCause<F> =>
     levels.flatMap((level) => strata.levels[level] ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const causeOfStratum = likeliestCauseByStratum(best, models.partitionOf(best));
-  const causeByObservation = strata.of.map((stratum) => (stratum === undefined ? undefined : causeOfStratum(stratum)));
+  const { of: stratumByObservation } = strata;
+  const causeByObservation = stratumByObservation.map((stratum) => (stratum === undefined ? undefined : causeOfStratum(stratum)));
   return best.suspects.map((suspect, suspectIndex): Located<F> => {
     const modelWithoutSuspect = models.of(best.suspects.filter((other) => other !== suspect));
+    // `parts` has an entry for each member of a group, such as 3 nodes that fail together.
     const isGroup = suspect.parts.length !== 1;
     const memberships = isGroup ? groups.membershipsOf(suspect, best.rates[suspectIndex] ?? 0, gainsOf(modelWithoutSuspect)) : [];
     // The probability that a group has exactly the right members.
     const certainty = memberships.reduce((product, { doubt }) => product * (1 - doubt), 1);
     const { isSure, rate, share, rivals } = assessSuspect(suspect, best, weightedModels, certainty);
+    // `alternatives` lists the causes that no observation can distinguish, the preferred one first.
     const [cause = [], ...aliases] = suspect.alternatives;
     return {
       kind: kindOf(isSure, cause, aliases.length),

@@ -11,7 +11,7 @@ export interface ExposedStrata {
   readonly failing: number;
 }
 
-/** Stores each distinct share once. There are only a few, so callers can total their counts by share index and compute once for each. */
+/** Stores each distinct share once. A run has few distinct shares, so callers can add up their counts by share and then compute less. */
 export interface ShareTable {
   readonly values: readonly number[];
   /** Returns the index of a share in `values`. A new share is added first. */

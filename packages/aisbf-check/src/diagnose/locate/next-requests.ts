@@ -35,20 +35,20 @@ const byFactor = <F extends string>(levels: readonly Level<F>[]): readonly (read
   [...new Set(levels.map(({ factor }) => factor))].map((factor) => levels.filter((one) => one.factor === factor));
 
 /**
- * Expands a model (a set of suspects) into forecasts. A suspect may stand for several aliased causes, which no request so far distinguishes.
- * A new request may distinguish them, so each combination gets its own forecast.
+ * Expands a model (a set of suspects) into forecasts. A suspect may stand for several causes (`alternatives`) that no request has distinguished
+ * so far. A new request may distinguish them, so each combination of those causes gets its own forecast.
  */
 function forecastsOf<F extends string>({ model, share }: WeightedModel, levels: readonly Level<F>[]): readonly Forecast<F>[] {
   const noise = NOISE_RATES[model.noise] ?? 0;
   let forecasts: readonly Forecast<F>[] = [{ share, noise, causes: [] }];
   for (const [suspectIndex, { alternatives }] of model.suspects.entries()) {
     const rate = FAILURE_RATES[model.rates[suspectIndex] ?? 0] ?? 0;
-    const aliasedCauses = alternatives.slice(0, MAX_ALTERNATIVES).map((levelIndexes) => ({
+    const possibleCauses = alternatives.slice(0, MAX_ALTERNATIVES).map((levelIndexes) => ({
       levels: byFactor(levelIndexes.flatMap((index) => levels[index] ?? [])),
       rate,
     }));
     forecasts = forecasts.flatMap((forecast) =>
-      aliasedCauses.map((cause) => ({ ...forecast, share: forecast.share / aliasedCauses.length, causes: [...forecast.causes, cause] })),
+      possibleCauses.map((cause) => ({ ...forecast, share: forecast.share / possibleCauses.length, causes: [...forecast.causes, cause] })),
     );
   }
   return forecasts;
@@ -66,8 +66,10 @@ function exposureProbability<F extends string>(
     // If the request's level is unknown, each level of the factor is equally likely.
     if (unknown.includes(first.factor))
       return product * Math.min(1, factorLevels.length / (levelCountByFactor.get(first.factor) ?? factorLevels.length));
-    const matchingLevels = met.filter((one) => factorLevels.some(({ factor, level }) => one.factor === factor && one.level === level));
-    const exposure = matchingLevels.reduce((sum, { share = 1 }) => sum + share, 0);
+    const matchingLevels = met.filter((exposed) =>
+      factorLevels.some(({ factor, level }) => exposed.factor === factor && exposed.level === level),
+    );
+    const exposure = matchingLevels.reduce((sum, { share: probability = 1 }) => sum + probability, 0);
     return product * Math.min(1, exposure);
   }, 1);
 }
@@ -96,19 +98,19 @@ export function informativeRequests<F extends string>(
     .flatMap((weightedModel) => forecastsOf(weightedModel, strata.levels))
     .toSorted((a, b) => b.share - a.share)
     .slice(0, MAX_FORECASTS);
-  const totalShare = forecasts.reduce((sum, { share }) => sum + share, 0);
-  const sizes = new Map<F, number>();
-  for (const { factor } of strata.levels) sizes.set(factor, (sizes.get(factor) ?? 0) + 1);
+  const totalPosterior = forecasts.reduce((sum, { share }) => sum + share, 0);
+  const levelCountByFactor = new Map<F, number>();
+  for (const { factor } of strata.levels) levelCountByFactor.set(factor, (levelCountByFactor.get(factor) ?? 0) + 1);
   const gainOf = (candidate: Candidate<F>): number => {
     let failureProbability = 0;
     let conditionalEntropy = 0;
     for (const { share, noise, causes } of forecasts) {
       const passChance = causes.reduce(
-        (product, cause) => product * (1 - cause.rate * exposureProbability(candidate, cause, sizes)),
+        (product, cause) => product * (1 - cause.rate * exposureProbability(candidate, cause, levelCountByFactor)),
         1 - noise,
       );
-      failureProbability += (share / totalShare) * (1 - passChance);
-      conditionalEntropy += (share / totalShare) * entropyOf(1 - passChance);
+      failureProbability += (share / totalPosterior) * (1 - passChance);
+      conditionalEntropy += (share / totalPosterior) * entropyOf(1 - passChance);
     }
     return entropyOf(failureProbability) - conditionalEntropy;
   };

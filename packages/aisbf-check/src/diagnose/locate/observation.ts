@@ -14,7 +14,7 @@ export interface LevelExposure<F extends string> extends Level<F> {
 export interface Observation<F extends string> {
   /** The levels that the requests were exposed to. */
   readonly met: readonly LevelExposure<F>[];
-  /** Factors whose level is unknown, such as the node behind a balancer that names none. Each known level counts as equally likely. */
+  /** The factors whose level is unknown, such as the node if the balancer does not say which one it chose. All levels are then equally likely. */
   readonly unknown?: readonly F[];
   /** The number of requests that failed. */
   readonly failed: number;

@@ -46,7 +46,7 @@ export function partitionWithoutSuspects<F extends string>(strata: Strata<F>): P
  * The result of splitting patterns by one more suspect. Each old pattern gets a row of `width` slots: slot 0 for its unexposed strata, and
  * slot `1 + s` for its strata with share index `s`. Each slot that is not empty becomes a new pattern.
  */
-interface Division {
+interface PatternSplit {
   readonly patterns: Patterns;
   /** The new pattern of each slot. */
   readonly patternBySlot: Int32Array;
@@ -54,7 +54,12 @@ interface Division {
 }
 
 /** Splits each pattern by the exposure to one more suspect. */
-function divide<F extends string>(partition: Partition, { members }: HypothesisGroup, strata: Strata<F>, shares: ShareTable): Division {
+function splitPatterns<F extends string>(
+  partition: Partition,
+  { members }: HypothesisGroup,
+  strata: Strata<F>,
+  shares: ShareTable,
+): PatternSplit {
   const { patterns, of: patternByStratum } = partition;
   const width = shares.values.length + 1;
   const counts = { failed: new Float64Array(patterns.count * width), passed: new Float64Array(patterns.count * width) };
@@ -88,12 +93,12 @@ function divide<F extends string>(partition: Partition, { members }: HypothesisG
     const oldPattern = Math.floor(slot / width);
     return patterns.shares[oldPattern * patterns.suspects + suspect] ?? 0;
   };
-  const suspects = Array.from({ length: patterns.suspects + 1 }, (_, suspect) => suspect);
+  const suspectIndexes = Array.from({ length: patterns.suspects + 1 }, (_, suspect) => suspect);
   return {
     patterns: {
       count: usedSlots.length,
-      suspects: suspects.length,
-      shares: Float64Array.from(usedSlots.flatMap((slot) => suspects.map((suspect) => shareOf(slot, suspect)))),
+      suspects: suspectIndexes.length,
+      shares: Float64Array.from(usedSlots.flatMap((slot) => suspectIndexes.map((suspect) => shareOf(slot, suspect)))),
       failed: Float64Array.from(usedSlots, (slot) => counts.failed[slot] ?? 0),
       passed: Float64Array.from(usedSlots, (slot) => counts.passed[slot] ?? 0),
       strata: Int32Array.from(usedSlots, (slot) => strataBySlot[slot] ?? 0),
@@ -109,7 +114,7 @@ export const patternsWith = <F extends string>(
   suspect: HypothesisGroup,
   strata: Strata<F>,
   shares: ShareTable,
-): Patterns => divide(partition, suspect, strata, shares).patterns;
+): Patterns => splitPatterns(partition, suspect, strata, shares).patterns;
 
 /** Returns the partition after adding a suspect. */
 export function partitionWithSuspect<F extends string>(
@@ -118,7 +123,8 @@ export function partitionWithSuspect<F extends string>(
   strata: Strata<F>,
   shares: ShareTable,
 ): Partition {
-  const { patterns, patternBySlot, width } = divide(partition, suspect, strata, shares);
+  const { patterns, patternBySlot, width } = splitPatterns(partition, suspect, strata, shares);
+  // Every stratum is first treated as unexposed. The loop then corrects the exposed strata.
   const patternByStratum = partition.of.map((oldPattern) => patternBySlot[oldPattern * width] ?? 0);
   const { members } = suspect;
   for (let index = 0; index < members.strata.length; index += 1) {

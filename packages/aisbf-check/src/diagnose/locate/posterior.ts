@@ -6,9 +6,10 @@ import type { Model } from './models.js';
 
 /** Returns the ids of the components (`parts`) that the model's suspects blame. */
 const blamedComponentsOf = ({ suspects }: Model): ReadonlySet<string> => new Set(suspects.flatMap(({ parts }) => parts));
+
 export interface WeightedModel {
   readonly model: Model;
-  /** The components that its suspects name. */
+  /** The ids of the components that the model blames. */
   readonly parts: ReadonlySet<string>;
   /** The posterior probability of the model. */
   readonly share: number;
@@ -25,6 +26,6 @@ export function computePosterior(models: readonly Model[]): readonly WeightedMod
   return kept.map((model) => ({ model, parts: blamedComponentsOf(model), share: Math.exp(model.score - logTotal) }));
 }
 
-/** Returns the total posterior probability of the models that name a component. */
+/** Returns the total posterior probability of the models that blame a component. */
 export const marginalPosterior = (componentId: string, models: readonly WeightedModel[]): number =>
   models.reduce((sum, { parts, share }) => (parts.has(componentId) ? sum + share : sum), 0);

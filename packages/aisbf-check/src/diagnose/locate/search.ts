@@ -28,7 +28,7 @@ function maxGainWithPrior(gains: Float64Array): number {
   return max;
 }
 
-/** The most extensions of one model that are fitted. */
+/** At most this many suspects are tried as an addition to one model. */
 const MAX_TRIED = 16;
 
 /** A suspect whose gain cannot reach this is too unlikely to be reported even as an alternative. */
@@ -42,7 +42,7 @@ function bestOf(proposals: readonly Proposal[], count: number): readonly Proposa
 }
 
 /** Returns a cached function that lists the suspects worth adding to a model, best first. */
-function proposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) => readonly Proposal[] {
+function createProposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) => readonly Proposal[] {
   const cache = new Map<Model, readonly Proposal[]>();
   const buffer = new Float64Array(logPriorOfRates.length);
   const propose = (model: Model): readonly Proposal[] => {
@@ -66,7 +66,7 @@ function proposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) =>
 /** This many proposals are always fitted, because the gains are only rough estimates when there are many requests. */
 const MIN_TRIED = 4;
 
-/** Limits how many extensions of a model are fitted: up to `limit`, whose gain is within `maxGap` of the best. */
+/** Limits how many proposals are fitted. At most `limit` are fitted, and their gain may be at most `maxGap` below the best gain. */
 interface Budget {
   readonly limit: number;
   readonly maxGap: number;
@@ -82,7 +82,7 @@ const BUDGETS = {
 } as const satisfies Record<string, Budget>;
 
 /** Returns the suspects that are worth fitting. */
-const promising = (proposals: readonly Proposal[], { limit, maxGap }: Budget): readonly HypothesisGroup[] =>
+const promisingSuspects = (proposals: readonly Proposal[], { limit, maxGap }: Budget): readonly HypothesisGroup[] =>
   proposals
     .slice(0, limit)
     .filter(({ gain }, rank) => rank < MIN_TRIED || gain >= (proposals[0]?.gain ?? 0) - maxGap)
@@ -94,7 +94,7 @@ const bestModel = (models: readonly Model[]): Model | undefined =>
 const isEverything = ({ id }: HypothesisGroup): boolean => id === ALL_REQUESTS_SUSPECT_ID;
 
 /** Fits the promising models that have one more suspect. */
-type Extensions = (model: Model, budget: Budget) => readonly Model[];
+type ExtendModel = (model: Model, budget: Budget) => readonly Model[];
 
 const BEAM_WIDTH = 5;
 
@@ -102,7 +102,7 @@ const BEAM_WIDTH = 5;
 const MAX_SCORE_DROP = 3;
 
 /** Runs a beam search that adds one cause at a time to the best models so far. */
-function beamSearch(empty: Model, extensionsOf: Extensions): Model {
+function beamSearch(empty: Model, extensionsOf: ExtendModel): Model {
   let beam: readonly Model[] = [empty];
   let best = empty;
   for (let size = 1; size <= MAX_CAUSES; size += 1) {
@@ -117,7 +117,7 @@ function beamSearch(empty: Model, extensionsOf: Extensions): Model {
 }
 
 /** Returns the models one step away: a cause is removed, one is replaced, two are replaced by one, or one is added. */
-function neighboursOf(model: Model, { models }: SearchSpace, extensionsOf: Extensions): readonly Model[] {
+function neighboursOf(model: Model, { models }: SearchSpace, extensionsOf: ExtendModel): readonly Model[] {
   const { suspects } = model;
   const withExtensions = (base: Model, budget: Budget): readonly Model[] => [base, ...extensionsOf(base, budget)];
   const without = (...removed: readonly HypothesisGroup[]): Model => models.of(suspects.filter((suspect) => !removed.includes(suspect)));
@@ -142,20 +142,21 @@ function hillClimb(start: Model, neighbours: (model: Model) => readonly Model[])
 }
 
 /**
- * Finds the model (set of suspected causes) that best explains the failure counts, by beam search and then hill climbing. Every fitted model
- * stays in `models`. "Everything fails sometimes" partly mimics several causes and would mislead the beam search, so it is a separate start.
+ * Finds the model that best explains the failure counts, by beam search and then hill climbing. Every fitted model stays in `models`.
+ * The suspect "all requests fail sometimes" resembles a mix of several causes and would mislead the beam search. The beam search therefore
+ * excludes that suspect, and a second hill climb starts from it.
  */
 export function searchBestModel(space: SearchSpace): Model {
   const { models, suspects } = space;
-  const proposalsFor = proposer(space);
-  const extensions =
-    (isAllowed: (suspect: HypothesisGroup) => boolean): Extensions =>
+  const proposalsFor = createProposer(space);
+  const extendWith =
+    (isAllowed: (suspect: HypothesisGroup) => boolean): ExtendModel =>
     (model, budget) => {
       const allowedProposals = proposalsFor(model).filter(({ suspect }) => isAllowed(suspect));
-      return promising(allowedProposals, budget).map((suspect) => models.extended(model, suspect));
+      return promisingSuspects(allowedProposals, budget).map((suspect) => models.extended(model, suspect));
     };
-  const componentExtensions = extensions((suspect) => !isEverything(suspect));
-  const allExtensions = extensions(() => true);
+  const componentExtensions = extendWith((suspect) => !isEverything(suspect));
+  const allExtensions = extendWith(() => true);
   const beamResult = beamSearch(models.of([]), componentExtensions);
   const starts = [beamResult, ...suspects.filter(isEverything).map((suspect) => models.of([suspect]))];
   const localMaxima = starts.map((start) => hillClimb(start, (model) => neighboursOf(model, space, allExtensions)));

@@ -13,6 +13,7 @@ export interface Strata<F extends string> {
   readonly levels: readonly Level<F>[];
   /** The number of strata. */
   readonly size: number;
+  /** The number of strata with failures. */
   readonly failing: number;
   /** The counts of each stratum, weighted by `requestWeight`. */
   readonly failed: Float64Array;
@@ -25,7 +26,7 @@ export interface Strata<F extends string> {
   readonly guesses: readonly (readonly Guess[])[];
 }
 
-/** The level indexes and exposure probabilities of all strata, in flat arrays. Those of stratum `s` run from `starts[s]` to `ends[s]`. */
+/** The level indexes and exposure probabilities (`shares`) of all strata, in flat arrays. Stratum `s` has the entries from `starts[s]` to `ends[s]`. */
 export interface StratumExposures {
   readonly starts: Int32Array;
   readonly ends: Int32Array;
@@ -85,6 +86,7 @@ export function stratify<F extends string>(observations: readonly Observation<F>
   let end = 0;
   const stratumByObservation = observations.map(({ met, unknown = NONE, failed, of }) => {
     const start = end;
+    // The key lists the unknown factors, and then each level with its probability of exposure.
     let key = unknown.join();
     for (const exposure of met) {
       const level = index.indexOf(exposure);

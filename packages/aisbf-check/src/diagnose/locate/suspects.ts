@@ -17,8 +17,8 @@ export interface HypothesisGroup {
   /** The level indexes of the simplest hypotheses. The first represents the group. */
   readonly alternatives: readonly (readonly number[])[];
   /**
-   * The components that it blames: one part for each node of a node group, otherwise a single part. Suspects that differ only in the check
-   * where the cause is visible have the same parts.
+   * The ids of the components that the suspect blames. A group of nodes has an id for each node, and any other suspect has 1 id.
+   * The id ignores the check, so "node a in check x" and "node a in check y" have the same parts.
    */
   readonly parts: readonly string[];
   /** The strata that are exposed to the suspect. A stratum is a set of requests with the same levels. */
@@ -42,8 +42,8 @@ function componentKeyOf(levels: readonly number[], isScope: (level: number) => b
 }
 
 /**
- * Returns the aliased hypotheses with the fewest levels. The one with the highest probability of exposure (`largest`) comes first, because it
- * can explain the most failures. Ties are broken by the order of the factors, and then by the position in the list of hypotheses (`place`).
+ * Returns the aliased hypotheses with the fewest levels. They are sorted by their highest probability of exposure (`largest`), because more
+ * exposure can explain more failures. Ties are broken by the order of the factors, and then by the position in the list of hypotheses (`place`).
  */
 function simplestOf(aliases: readonly Projected[], rankOf: (hypothesis: Hypothesis) => number): readonly Hypothesis[] {
   const fewest = Math.min(...aliases.map(({ hypothesis }) => hypothesis.levels.length));

@@ -20,8 +20,8 @@ function isWorse(finding: Finding, earlier: Finding): boolean {
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
  * worse, or if it was already waived in the baseline.
  */
-export function applyBaseline(findings: readonly Finding[], { name, findings: known }: Baseline, now: Date): readonly Finding[] {
-  const earlierUnwaived = known.filter(({ waived }) => waived === null);
+export function applyBaseline(findings: readonly Finding[], { name, findings: earlierFindings }: Baseline, now: Date): readonly Finding[] {
+  const earlierUnwaived = earlierFindings.filter(({ waived }) => waived === null);
   const earlierByFingerprint = new Map(earlierUnwaived.map((finding) => [fingerprintOf(finding), finding]));
   return findings.map((finding) => {
     const earlier = earlierByFingerprint.get(fingerprintOf(finding));

@@ -12,7 +12,7 @@ export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): bool
   (isOfCheck(testCase, 'streaming') &&
     ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.streaming === true));
 
-/** True if the run is inconclusive without a result for this test case: it tests a declared route, or a user's own test (spec) of severity error. */
+/** True if the run is inconclusive unless this test case has a result. That holds for declared routes, and for the user's own tests (specs) of severity error. */
 export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
   testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.cell)?.severity === 'error';
 

@@ -25,6 +25,7 @@ export interface ExitCodeInput {
   readonly failOn?: Severity;
 }
 
+/** A check that only reads needs no permission. */
 const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
 
 /** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
@@ -40,13 +41,13 @@ function checksOfDeclaredRoutes(view: RunView): readonly string[] {
 const checkOfSpecs = (view: RunView): readonly string[] => (specCases(view).length > 0 ? [SPECS_CHECK] : []);
 
 /**
- * Returns the ids of the checks that must be evaluated. These include the checks in `require:`, even if they do not apply. Without that list,
- * all applicable checks that can pass are required. Checks that the run filtered out are not required, but an id that names no check always is.
+ * Returns the ids of the checks that must be evaluated. A check in `require:` is required even if it does not apply to the cluster. Without
+ * `require:`, all applicable checks that can pass are required. A check that the run filtered out is not required. An unknown id stays required.
  */
 export function requiredChecks(view: RunView, checks: readonly Check[]): readonly string[] {
   const { selection, unknownChecks = [] } = view.record.started;
-  const selected = selection?.['check'];
-  const isSelected = (id: string): boolean => selected === undefined || selected.length === 0 || selected.includes(id);
+  const selectedIds = selection?.['check'];
+  const isSelected = (id: string): boolean => selectedIds === undefined || selectedIds.length === 0 || selectedIds.includes(id);
   const { require } = view.ctx.cluster;
   const required =
     require === undefined
@@ -63,9 +64,9 @@ function possibleChecks(view: RunView, checks: readonly Check[]): readonly strin
     .map(({ id }) => id)
     .filter((id) => {
       if (notApplicableIds.has(id)) return false;
-      const known = checks.find((check) => check.id === id);
+      const loadedCheck = checks.find((check) => check.id === id);
       // A check that ran but is not loaded now cannot be judged. It stays required, so that it does not count as passed.
-      return known === undefined ? casesOfCheck(view, id).length > 0 : canPass(known, view.ctx);
+      return loadedCheck === undefined ? casesOfCheck(view, id).length > 0 : canPass(loadedCheck, view.ctx);
     });
 }
 
@@ -121,7 +122,7 @@ export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
 /** True if the test case may stay without a result, without making the run inconclusive. */
 function isExcused(testCase: JudgedCase, view: RunView): boolean {
   const skipReason = dataString(testCase, 'because');
-  // This identity does not call the route; another one does.
+  // This identity is not meant to call the route.
   if (skipReason === 'not-a-caller') return true;
   const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
   const spec = specOfCase(view, testCase);
@@ -135,10 +136,10 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
   return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }
 
-/** True if MySQL or Redis denied access to this tool's own account. A finding about that says nothing about the cluster. */
+/** True if MySQL or Redis denied access to this tool's own account. The test case then stays inconclusive, even if a finding explains it. */
 const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
-/** Returns the open test cases: those of required checks that neither passed nor failed, and that no finding explains. */
+/** Returns the test cases of required checks that neither passed nor failed, and that no finding explains. */
 export function unexplainedInconclusiveCases({
   view,
   explained,

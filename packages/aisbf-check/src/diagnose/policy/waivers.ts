@@ -20,8 +20,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 /** Returns the number of days after today on which a waiver is still valid. */
 const daysLeft = (expires: string, now: Date): number => Math.round((Date.parse(expires) - Date.parse(utcDateOf(now))) / DAY_MS);
 
-const matchesSuspect = (written: string, suspect: Suspect): boolean =>
-  written === suspect.level || written === `${suspect.factor}:${suspect.level}`;
+const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
+  nameInWaiver === suspect.level || nameInWaiver === `${suspect.factor}:${suspect.level}`;
 
 /** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
 const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
@@ -59,7 +59,7 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
     culprits: [],
     about: [waiver.finding, ...waiver.culprits.toSorted()].join(' '),
     evidence: {
-      // No test case is involved, so the failure counts inside and outside the blamed components are 0.
+      // These are the failure counts on the blamed components and on all others. No test case is involved here.
       inside: { failed: 0, of: 0 },
       outside: { failed: 0, of: 0 },
       facts: [

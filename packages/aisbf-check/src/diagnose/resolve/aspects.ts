@@ -19,7 +19,7 @@ const blockedAspectCases = memoizePerObject(({ cells: testCases }: RunView) =>
   testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
 );
 
-/** Extends a claim (a proposed finding) to the latency, cost and streaming test cases that were blocked by a chat it explains. */
+/** Extends a claim (a proposed finding) that explains failed chats. The claim then also explains the test cases that those chats blocked. */
 export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
   const blocked = blockedAspectCases(view);
   if (blocked.length === 0) return claim;

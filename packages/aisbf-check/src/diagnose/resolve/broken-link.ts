@@ -9,7 +9,7 @@ import type { Claim } from '../rule.js';
 // fault. This file rewrites a claim (a proposed finding) accordingly. A claim blames `culprits`, each with a kind (`factor`; `entry` is the
 // balancer) and a name (`level`). A `VantageView` holds the test cases (`cells`) of one vantage point.
 
-/** Rules report these findings when a component does not respond. From one machine, they cannot distinguish that from a broken link. */
+/** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',
   'nothing-responds',
@@ -28,7 +28,7 @@ function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | 
   return STORE_NAMES[first.level] ?? first.level;
 }
 
-/** Returns a key that is the same for a test case at every vantage point. */
+/** Returns a key that identifies a test case. The key leaves out the vantage point, so it is the same from every machine. */
 export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
 
 const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
@@ -44,33 +44,33 @@ function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
 const responded = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
 /** Returns the vantage points from which any of these test cases got a response. */
-function reachedFrom(failures: readonly JudgedCase[], others: readonly VantageView[]): readonly string[] {
-  const names = new Set(failures.map(caseName));
-  return others
-    .filter(({ cells }) => cells.some((testCase) => responded(testCase) && names.has(caseName(testCase))))
+function reachedFrom(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
+  const failureKeys = new Set(failures.map(caseName));
+  return otherVantages
+    .filter(({ cells }) => cells.some((testCase) => responded(testCase) && failureKeys.has(caseName(testCase))))
     .map(({ vantage }) => vantage);
 }
 
-function findingFor(claim: Claim, from: string): NamedFinding {
+function findingFor(claim: Claim, vantage: string): NamedFinding {
   const id = 'vantage-cannot-reach';
   const target = targetName(claim.finding);
-  if (target === undefined) return { id, variant: 'nodes', values: { from } };
+  if (target === undefined) return { id, variant: 'nodes', values: { from: vantage } };
   return DROPPED_CONNECTION_FINDINGS.includes(claim.finding.id)
-    ? { id, variant: 'drops', values: { from, target } }
-    : { id, variant: undefined, values: { from, target } };
+    ? { id, variant: 'drops', values: { from: vantage, target } }
+    : { id, variant: undefined, values: { from: vantage, target } };
 }
 
 /**
  * Replaces a claim that a component is unreachable with one that blames the link, if another vantage point reaches the component.
  * Returns undefined for any other claim, and if no vantage point reaches the component.
  */
-export function blameLinkIfReachable(claim: Claim, view: VantageView, others: readonly VantageView[]): Claim | undefined {
+export function blameLinkIfReachable(claim: Claim, view: VantageView, otherVantages: readonly VantageView[]): Claim | undefined {
   const { id, culprits, facts, next } = claim.finding;
   if (!UNREACHABLE_FINDINGS.includes(id) && !DROPPED_CONNECTION_FINDINGS.includes(id)) return undefined;
   const explained = casesWithIds(view, claim.explains);
   const unanswered = explained.filter((testCase) => gotNoResponse(testCase, claim));
-  const reached = reachedFrom(unanswered, others);
-  if (reached.length === 0) return undefined;
+  const workingVantages = reachedFrom(unanswered, otherVantages);
+  if (workingVantages.length === 0) return undefined;
   const suspects: readonly Suspect[] = [
     ...culprits.filter(({ factor }) => factor !== 'everything'),
     { factor: 'vantage', level: view.vantage },
@@ -78,7 +78,7 @@ export function blameLinkIfReachable(claim: Claim, view: VantageView, others: re
   return makeClaim(claim.rule, {
     finding: findingFor(claim, view.vantage),
     suspects,
-    facts: [`the same test cases got responses from ${unique(reached).join(', ')}`, ...facts],
+    facts: [`the same test cases got responses from ${unique(workingVantages).join(', ')}`, ...facts],
     next,
     explains: explained,
   });

@@ -19,8 +19,8 @@ interface Candidate {
 const isSubset = (a: ReadonlySet<CaseId>, b: ReadonlySet<CaseId>): boolean => [...a].every((id) => b.has(id));
 
 /**
- * Drops redundant candidates and sorts the rest, preferred ones first. A candidate is redundant if a better one covers all its test cases.
- * "Better" first means outranking it. Among the remaining candidates, it means being larger or proposed earlier.
+ * Drops redundant candidates and sorts the rest, preferred ones first. A candidate is redundant if a better candidate covers all its test
+ * cases. In the first pass, the better candidate is one that outranks it. In the second pass, it is one that is larger or was proposed earlier.
  */
 function rankCandidates(all: readonly Candidate[], isPreferred: Outranks): readonly Candidate[] {
   const outranksCandidate = (one: Candidate, other: Candidate): boolean => isPreferred(one.claim.finding.id, other.claim.finding.id);
@@ -35,8 +35,8 @@ function rankCandidates(all: readonly Candidate[], isPreferred: Outranks): reado
 }
 
 /**
- * Solves the set cover greedily. Each round picks a claim that is the only explanation of some failure. If there is none, it picks the claim
- * that explains the most remaining failures, and prefers claims whose evidence is not an effect of a cause already picked.
+ * Solves the set cover greedily. Each round picks a claim that is the only explanation of some failure. If there is none, the round picks the
+ * claim that explains the most remaining failures. A claim whose evidence is already explained by the picked claims is considered last.
  */
 function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const candidatesByCase = groupBy(
@@ -49,12 +49,12 @@ function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const gain = (candidate: Candidate): number => gains.get(candidate) ?? 0;
   const explained = new Set<CaseId>();
   // `restsOn` lists the test cases that are a claim's direct evidence.
-  const isEffect = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
+  const hasExplainedEvidence = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
   const pickNext = (): Candidate | undefined => {
     const remaining = candidates.filter((candidate) => gain(candidate) > 0);
     const soleExplanation = remaining.find((candidate) => indispensable.has(candidate));
     if (soleExplanation !== undefined) return soleExplanation;
-    const independent = remaining.filter((candidate) => !isEffect(candidate));
+    const independent = remaining.filter((candidate) => !hasExplainedEvidence(candidate));
     return maxBy(independent, gain) ?? maxBy(remaining, gain);
   };
   const picked: Candidate[] = [];
@@ -71,7 +71,7 @@ function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
 }
 
 /** Picks claims that together explain the target test cases, and returns them in their original order. */
-function cover(claims: readonly Claim[], targets: ReadonlySet<CaseId>, isPreferred: Outranks): readonly Claim[] {
+function pickCoveringClaims(claims: readonly Claim[], targets: ReadonlySet<CaseId>, isPreferred: Outranks): readonly Claim[] {
   const all = claims
     .map((claim, index): Candidate => ({ claim, index, covers: new Set(claim.explains.filter((id) => targets.has(id))) }))
     .filter((candidate) => candidate.covers.size > 0);
@@ -81,9 +81,9 @@ function cover(claims: readonly Claim[], targets: ReadonlySet<CaseId>, isPreferr
 }
 
 /**
- * Picks the claims (proposed findings) to report, so that they explain every failed test case that any claim explains. Between equivalent
- * claims the preferred finding wins, and then the earlier one. Claims that explain no failure, such as an unreachable store, are used
- * for the inconclusive test cases that remain.
+ * Picks the claims to report, so that they explain as many failed test cases as possible. If 2 claims explain the same test cases, the
+ * preferred finding wins, and then the earlier claim. Some claims explain no failure, such as a claim that MySQL is unreachable. Those claims
+ * are picked only to explain the remaining inconclusive test cases.
  */
 export function choose(
   claims: readonly Claim[],
@@ -91,18 +91,20 @@ export function choose(
   inconclusiveIds: ReadonlySet<CaseId>,
   isPreferred: Outranks = outranks,
 ): readonly Claim[] {
-  const forFailures = cover(claims, failedIds, isPreferred);
+  const forFailures = pickCoveringClaims(claims, failedIds, isPreferred);
   const explained = new Set(forFailures.flatMap((claim) => claim.explains));
-  const withoutFailures = claims.filter((claim) => !claim.explains.some((id) => failedIds.has(id)));
-  const stillOpen = new Set([...inconclusiveIds].filter((id) => !explained.has(id)));
+  const claimsWithoutFailures = claims.filter((claim) => !claim.explains.some((id) => failedIds.has(id)));
+  const unexplainedInconclusiveIds = new Set([...inconclusiveIds].filter((id) => !explained.has(id)));
   const isSuperseded = ({ finding, explains }: Claim): boolean =>
     forFailures.some((chosen) => {
       const failures = explains.filter((id) => failedIds.has(id));
       return isPreferred(chosen.finding.id, finding.id) && failures.length > 0 && failures.every((id) => chosen.explains.includes(id));
     });
-  // A standalone claim rests on what nodes report about themselves, so it needs no failed test case.
+  // A standalone claim is based on what nodes report about themselves, so it needs no failed test case.
   const standalone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
-  return [...new Set([...forFailures, ...cover(withoutFailures, stillOpen, isPreferred), ...standalone])];
+  return [
+    ...new Set([...forFailures, ...pickCoveringClaims(claimsWithoutFailures, unexplainedInconclusiveIds, isPreferred), ...standalone]),
+  ];
 }
 
 /** Applies {@link choose} to the test cases of a run. */

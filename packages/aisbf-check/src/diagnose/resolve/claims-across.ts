@@ -14,11 +14,11 @@ interface VantageClaim {
   readonly claim: Claim;
 }
 
-/** Returns the other vantage points that ran the same test cases without making the claim, and how many of those test cases failed. */
+/** Looks at the vantage points that did not make the claim. Returns those that ran the claim's failed test cases, and how many failed there too. */
 function resultsElsewhere(
   equalClaims: readonly VantageClaim[],
   vantages: readonly VantageView[],
-): { readonly from: readonly string[]; readonly failed: number } {
+): { readonly comparedVantages: readonly string[]; readonly failureCount: number } {
   const failedCases = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failedCases.map(caseName));
   const otherVantages = vantages.filter((vantage) => !equalClaims.some(({ view }) => view === vantage));
@@ -27,8 +27,8 @@ function resultsElsewhere(
     sameCases: testCases.filter((testCase) => isConclusive(testCase) && failedKeys.has(caseName(testCase))),
   }));
   return {
-    from: results.filter(({ sameCases }) => sameCases.length > 0).map(({ vantage }) => vantage),
-    failed: results.reduce((sum, { sameCases }) => sum + sameCases.filter(isFailedCase).length, 0),
+    comparedVantages: results.filter(({ sameCases }) => sameCases.length > 0).map(({ vantage }) => vantage),
+    failureCount: results.reduce((sum, { sameCases }) => sum + sameCases.filter(isFailedCase).length, 0),
   };
 }
 
@@ -37,11 +37,11 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
   const [first] = equalClaims;
   if (first === undefined) return undefined;
   const explains = unique(equalClaims.flatMap(({ claim }) => claim.explains));
-  const { from, failed: failures } = resultsElsewhere(equalClaims, vantages);
+  const { comparedVantages, failureCount } = resultsElsewhere(equalClaims, vantages);
   const { finding } = first.claim;
   // `culprits` are the blamed components. Each has a kind (`factor`) and a name (`level`).
   const blamesVantage = finding.culprits.some(({ factor }) => factor === 'vantage');
-  const passesElsewhere = from.length > 0 && failures === 0;
+  const passesElsewhere = comparedVantages.length > 0 && failureCount === 0;
   if (blamesVantage || !passesElsewhere) return { ...first.claim, explains };
   const affectedVantages = unique(equalClaims.map(({ view }) => view.vantage));
   const rival: readonly Suspect[] = affectedVantages.map((level) => ({ factor: 'vantage', level }));
@@ -50,7 +50,7 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
     explains,
     finding: {
       ...finding,
-      facts: [`only from ${affectedVantages.join(', ')}: the same test cases pass from ${from.join(', ')}`, ...finding.facts],
+      facts: [`only from ${affectedVantages.join(', ')}: the same test cases pass from ${comparedVantages.join(', ')}`, ...finding.facts],
       // With a rival, a cause that was certain (`attributed`) is only the most likely one.
       attribution: finding.attribution === 'attributed' ? 'ambiguous' : finding.attribution,
       rivals: [...finding.rivals, rival],
@@ -68,15 +68,15 @@ export function claimsAcrossVantages(
   vantages: readonly VantageView[],
   claimsFrom: (view: VantageView) => readonly Claim[],
 ): readonly Claim[] {
-  const claimed = vantages.flatMap((view): readonly VantageClaim[] => {
+  const vantageClaims = vantages.flatMap((view): readonly VantageClaim[] => {
     const others = vantages.filter((other) => other !== view);
     return claimsFrom(view).map((claim) => ({ view, claim: blameLinkIfReachable(claim, view, others) ?? claim }));
   });
   const byKey = new Map<string, VantageClaim[]>();
-  for (const vantageClaim of claimed) {
-    const known = byKey.get(claimKey(vantageClaim.claim));
-    if (known === undefined) byKey.set(claimKey(vantageClaim.claim), [vantageClaim]);
-    else known.push(vantageClaim);
+  for (const vantageClaim of vantageClaims) {
+    const group = byKey.get(claimKey(vantageClaim.claim));
+    if (group === undefined) byKey.set(claimKey(vantageClaim.claim), [vantageClaim]);
+    else group.push(vantageClaim);
   }
   return [...byKey.values()].flatMap((equalClaims) => mergeClaims(equalClaims, vantages) ?? []);
 }

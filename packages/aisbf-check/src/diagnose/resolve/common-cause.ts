@@ -30,20 +30,22 @@ function canReplace({ kind, culprits }: Attribution, { finding }: Claim): boolea
 const BACKEND_FACTORS: readonly string[] = ['provider', 'store'];
 
 /**
- * True if the claim differs from the attribution only by blaming providers or stores. Requests that never reach a provider can look like
- * failures of that provider, and the damage that one node does to a store is visible in the store.
+ * True if the claim differs from the attribution only by blaming providers or stores. Such a claim can be mistaken. For example, a request
+ * that never leaves a broken node can look like a failure of the provider, and a node that damages a store can make that store look broken.
  */
 function blamesBackendInstead({ finding }: Claim, { culprits }: Attribution): boolean {
-  const others = finding.culprits.filter((suspect) => !includesSuspect(culprits, suspect));
-  return others.length > 0 && others.every(({ factor }) => BACKEND_FACTORS.includes(factor));
+  const additionalSuspects = finding.culprits.filter((suspect) => !includesSuspect(culprits, suspect));
+  return additionalSuspects.length > 0 && additionalSuspects.every(({ factor }) => BACKEND_FACTORS.includes(factor));
 }
 
 /** If the attribution blames a store, returns the claims against nodes, provided that together they name every node. */
 function claimsAgainstAllNodes(claims: readonly Claim[], { culprits }: Attribution, nodes: readonly string[]): readonly Claim[] {
   if (culprits.some(({ factor }) => factor !== 'store')) return [];
-  const onNodes = claims.filter(({ finding }) => finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === 'node'));
-  const named = new Set(onNodes.flatMap(({ finding }) => finding.culprits.map(({ level }) => level)));
-  return nodes.length > 1 && nodes.every((node) => named.has(node)) ? onNodes : [];
+  const nodeClaims = claims.filter(
+    ({ finding }) => finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === 'node'),
+  );
+  const blamedNodes = new Set(nodeClaims.flatMap(({ finding }) => finding.culprits.map(({ level }) => level)));
+  return nodes.length > 1 && nodes.every((node) => blamedNodes.has(node)) ? nodeClaims : [];
 }
 
 /** True if a claim may describe only one symptom of a larger cause. */
@@ -66,7 +68,7 @@ function replaceSymptoms(
   const causes: Attribution[] = [];
   for (const attribution of attributions) {
     const attributedIds = new Set(attribution.cells.map(({ id }) => id));
-    const cause = suspectsKey(attribution.culprits);
+    const causeKey = suspectsKey(attribution.culprits);
     const overlapping = remaining.filter((claim) => canReplace(attribution, claim) && claim.explains.some((id) => attributedIds.has(id)));
     const nodeClaims = claimsAgainstAllNodes(overlapping, attribution, nodes);
     const symptoms = overlapping.filter((claim) => nodeClaims.includes(claim) || blamesBackendInstead(claim, attribution));
@@ -76,12 +78,12 @@ function replaceSymptoms(
     if (symptoms.length < minSymptoms) continue;
     remaining = remaining.filter((claim) => !symptoms.includes(claim));
     // A rule's finding about the same component is more specific, so it is kept instead.
-    if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === cause)) causes.push(attribution);
+    if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === causeKey)) causes.push(attribution);
   }
   return { claims: remaining, causes };
 }
 
-/** True if a common cause is possible: several claims may be symptoms, or one may be and some failures are unexplained. The search is slow. */
+/** A cheap test that avoids the slow search. A common cause needs 2 possible symptoms, or 1 possible symptom and an unexplained failure. */
 function mayHaveCommonCause(view: RunView, claims: readonly Claim[]): boolean {
   const symptomCount = claims.filter(mayBeSymptom).length;
   if (symptomCount === 0) return false;

@@ -20,9 +20,9 @@ import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// A "source" is a component, or a link between 2 components, at which requests fail. Its `RequestSeries` holds that component or those 2 ends (`site`),
-// and the requests that passed through (`samples`). A source that fails only some requests breaks test cases of every kind, and each kind gets its
-// own claim (proposed finding). This file merges those claims. `isBasedOnFailureIn(testCase, source)` is true if a request of the test case failed there.
+// A "source" is a component at which requests fail, or a link between 2 components. A source that fails only some requests breaks test cases of
+// every kind, and each kind gets its own claim (proposed finding). This file merges those claims into one claim for each source.
+// A source is given as a `RequestSeries`. Its `site` lists the component or both ends of the link, and its `samples` are the requests.
 
 /** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
 const MISSING_DATA_CODES: readonly ResultCode[] = [
@@ -34,11 +34,13 @@ const MISSING_DATA_CODES: readonly ResultCode[] = [
   'login-failed',
 ];
 
-/** True if a failure at the source affected the test case, either in a recorded request or in one that only its result reveals. */
+/** True if a request of the test case failed at the source, or if the result of the test case suggests such a failure. */
 function isAffectedBy(view: RunView, testCase: JudgedCase, source: RequestSeries): boolean {
   if (isBasedOnFailureIn(testCase, source)) return true;
-  const needsStore = (id: string): boolean =>
-    Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'));
+  const needsStore = (id: string): boolean => {
+    const stores = Object.values(neededStores(view, testCase)).flat();
+    return stores.includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'));
+  };
   const usesSource = source.site.every(({ kind, id }) => {
     if (kind === 'store') return needsStore(id);
     return kind === 'node' ? servingNodeOf(testCase) === id : testCase.cell.entry === 'balancer';
@@ -80,8 +82,9 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   // A claim about a setting is kept, because it says why requests fail and not only where.
   const blamesSetting = overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting');
   if (blamesSetting) return claims;
+  // `restsOn` lists the test cases that are a claim's direct evidence.
   const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesWithIds(view, claim.restsOn ?? claim.explains);
-  // A claim is a symptom if the source accounts for all its failures or, without failures, for all its evidence.
+  // A claim is a symptom if the source affected all its failed test cases. If none of them failed, the source must have affected them all.
   const isSymptom = (claim: Claim): boolean => {
     const evidenceCases = evidenceCasesOf(claim);
     const failures = evidenceCases.filter(isFailedCase);
@@ -89,13 +92,16 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   };
   const countCasesAtSource = (claim: Claim): number =>
     evidenceCasesOf(claim).filter((testCase) => isBasedOnFailureIn(testCase, source)).length;
-  // Among the claims that already blame the source, the one with the most evidence there absorbs the symptoms.
+  // Some claims may already blame the source. The claim with the most evidence at the source absorbs the symptoms.
   const sourceClaim = maxBy(
     overlapping.filter((claim) => blamesSuspectsOf(claim, source) && (countCasesAtSource(claim) > 0 || !isSymptom(claim))),
     countCasesAtSource,
   );
-  const [symptoms, others] = partition(claims, (claim) => claim === sourceClaim || (overlapping.includes(claim) && isSymptom(claim)));
-  const explained = new Set(others.flatMap(({ explains }) => explains));
+  const [symptoms, unrelatedClaims] = partition(
+    claims,
+    (claim) => claim === sourceClaim || (overlapping.includes(claim) && isSymptom(claim)),
+  );
+  const explained = new Set(unrelatedClaims.flatMap(({ explains }) => explains));
   const hasUnexplainedFailure = effects.some((testCase) => !explained.has(testCase.id) && isBasedOnFailureIn(testCase, source));
   if (symptoms.length === 0 && !hasUnexplainedFailure) return claims;
   // If one end of a link is already blamed, inconclusive test cases alone do not justify a finding about the link.
@@ -103,7 +109,7 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   const symptomIds = symptoms.flatMap((symptom) => symptom.explains);
   const unexplainedIds = [...effectIds].filter((id) => !explained.has(id));
   const explains = [...new Set([...symptomIds, ...unexplainedIds])];
-  if (sourceClaim === undefined) return [...others, { ...generalClaim(source), explains }];
+  if (sourceClaim === undefined) return [...unrelatedClaims, { ...generalClaim(source), explains }];
   const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
   return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains } : claim));
 }

@@ -34,7 +34,7 @@ function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   const { data } = testCase.verdict;
   if (isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because']))
     return true;
-  // The code `observer-failed` reports a problem on the machine that runs the tests. With the reason `busy`, a finding may still explain it.
+  // The code `observer-failed` reports a problem on the machine that runs the tests. A finding may still explain the test case if that machine was only `busy`.
   if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
   return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
 }
@@ -93,15 +93,16 @@ type Explainer = (testCase: JudgedCase, failedProbes: readonly Observation[]) =>
 function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Explainer {
   const specificSuspects = finding.culprits.filter(({ factor }) => SPECIFIC_FACTORS.includes(factor));
   const explainedCases = casesWithIds(view, cells);
-  // A shared suspect such as a store affects every target where the finding has a failed probe, and the balancer in front of such a node.
+  // Other suspects, such as MySQL, are shared by many targets. They affect every target to which one of the finding's probes failed.
   const isShared = specificSuspects.length < finding.culprits.length;
   const affectedTargets = new Set(
     isShared ? explainedCases.flatMap((testCase) => probesOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
   );
+  // The balancer is affected too if a node behind it is.
   if ([...affectedTargets].some((target) => target.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
   const failingChecks = new Set(explainedCases.filter(isFailedCase).map(({ cell }) => cell.check));
   return (testCase, failedProbes) => {
-    // A test case without a failed probe is explained if it depends on other test cases of its check, and the finding explains failures there.
+    // Without a failed probe, the test case is explained only if it needed other results of its check, and the finding explains a failure of that check.
     if (failedProbes.length === 0) return needsOtherResults(testCase) && failingChecks.has(testCase.cell.check);
     return failedProbes.some(
       (probe) => affectedTargets.has(targetOf(probe)) || specificSuspects.some((suspect) => involvesSuspect(suspect, testCase, probe)),
@@ -109,36 +110,36 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
   };
 }
 
-/** True if a chat may have been skipped because of the other one: both use the same provider, on the same node or through the balancer. */
+/** True if the failure of `other` may be why the test case was skipped. Both chats must use the same provider, and possibly the same node. */
 const mayBeSkippedBecauseOf = (testCase: JudgedCase, other: JudgedCase): boolean =>
   (isThroughBalancer(other) || isThroughBalancer(testCase) || other.cell.node === testCase.cell.node) &&
   providersOf(testCase).some((provider) => providersOf(other).includes(provider));
 
 /**
- * Returns the further test cases whose lack of a result follows from the findings: a probe failed at a suspect, was skipped because an earlier
- * one failed, or had nothing left to compare with. Warnings are ignored, because they stop no probe.
+ * Returns the ids of further test cases that the findings explain. Such a test case has no result because a probe failed at a blamed component,
+ * because a probe was skipped after an earlier failure, or because nothing was left to compare with. Warnings are ignored, because they stop no probe.
  */
-export function missingResults(view: RunView, known: readonly ExplainingFinding[]): readonly CaseId[] {
-  const serious = known.filter(({ finding }) => finding.severity !== 'warning');
-  if (serious.length === 0) return [];
-  const explained = new Set(known.flatMap(({ cells }) => cells));
+export function missingResults(view: RunView, findings: readonly ExplainingFinding[]): readonly CaseId[] {
+  const seriousFindings = findings.filter(({ finding }) => finding.severity !== 'warning');
+  if (seriousFindings.length === 0) return [];
+  const explained = new Set(findings.flatMap(({ cells }) => cells));
   const withoutResult = view.cells.filter(
     (testCase) =>
       (testCase.verdict.status === 'unknown' || testCase.verdict.status === 'not-evaluated') &&
       !explained.has(testCase.id) &&
       !isUnrelatedToCluster(testCase, view),
   );
-  const explainers = serious.map((finding) => explainerFor(finding, view));
+  const explainers = seriousFindings.map((finding) => explainerFor(finding, view));
   const directlyExplained = withoutResult.filter((testCase) => {
     const failedProbes = probesOf(testCase, view).filter(isFailedProbe);
     return explainers.some((explains) => explains(testCase, failedProbes));
   });
-  const seriousIds = new Set(serious.flatMap(({ cells }) => cells));
+  const seriousIds = new Set(seriousFindings.flatMap(({ cells }) => cells));
   const wasSkipped = (testCase: JudgedCase): boolean => hasCode(testCase, 'withheld');
   // A chat is skipped after another chat with the same provider has failed. These are the test cases that can have caused such a skip.
   const triggers = [...casesWithIds(view, seriousIds), ...directlyExplained].filter((testCase) => !wasSkipped(testCase));
-  const heldBack = withoutResult.filter(
+  const skippedAfterFailure = withoutResult.filter(
     (testCase) => wasSkipped(testCase) && triggers.some((trigger) => mayBeSkippedBecauseOf(testCase, trigger)),
   );
-  return [...new Set([...directlyExplained, ...heldBack].map(({ id }) => id))];
+  return [...new Set([...directlyExplained, ...skippedAfterFailure].map(({ id }) => id))];
 }

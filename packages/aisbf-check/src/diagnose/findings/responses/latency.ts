@@ -37,7 +37,7 @@ import { someFailureHasData } from '../match-queries.js';
 // a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
 // `dataNumber`, `dataFlag`, `dataString` and `joinDistinct` read a named field from the data of a test result. `testCase.cell` says what was tested.
 
-/** A delay below this makes only a warning, unless a declared limit is exceeded too. */
+/** A shorter delay is only a warning, unless it also exceeds a limit in the cluster file. */
 const MIN_ERROR_DELAY_MS = 1000;
 
 const SLOW_NODE_CAUSES: Wording['likely'] = [
@@ -95,8 +95,8 @@ export const balancerSlow = {
     comparedWith: 'same-checks',
   },
   variants: {
+    // The delay is short, and only plain read requests through the balancer were too slow.
     later: {
-      // The delay is short, and only the plain reads through the balancer were found too slow.
       when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReadsCase),
       title: 'Responses come much later through the balancer than directly',
 
@@ -184,7 +184,7 @@ export const everyNodeSlow = {
       factIfDefined`${countText(failures, 'request')} came later than the routes allow, and none in time`,
       singleIdentityFact(view, failures),
     ],
-    // The run cannot distinguish slow nodes from providers that are all slow, so the providers are named as the alternative.
+    // The run cannot distinguish (`aliased`) slow nodes from slow providers, so the providers are listed as the alternative cause (`rivals`).
     attribution: 'aliased',
     rivals: ({ failures }) => [distinctValues(failures, providerOf).map(providerSuspect)],
     comparedWith: 'same-checks',
@@ -211,10 +211,15 @@ export const nodePauses = {
     component: 'node',
     codes: ['pauses'],
     explains: ({ cases }) => cases.filter(failsWith('too-slow')),
-    facts: ({ failures }) => [
-      // `lost` is the number of late responses, `of` the number of all responses, and `elsewhere` the number of late ones on other nodes.
-      factIfDefined`it was late ${highestWithUnit(failures, 'lost', 'time')} in ${highestWithUnit(failures, 'of', 'response')} to GET /, by up to ${joinDistinct(failures, 'ms')} ms; other nodes ${highestWithUnit(failures, 'elsewhere', 'time')}`,
-    ],
+    facts({ failures }) {
+      const timesLate = highestWithUnit(failures, 'lost', 'time');
+      const allResponses = highestWithUnit(failures, 'of', 'response');
+      const delayMs = joinDistinct(failures, 'ms');
+      const timesLateOnOtherNodes = highestWithUnit(failures, 'elsewhere', 'time');
+      return [
+        factIfDefined`it was late ${timesLate} in ${allResponses} to GET /, by up to ${delayMs} ms; other nodes ${timesLateOnOtherNodes}`,
+      ];
+    },
     comparedWith: 'same-checks',
   },
 } as const satisfies FindingDefinition;
@@ -239,7 +244,7 @@ export const requestsDelayed = {
     ],
     comparedWith: 'same-checks',
   },
-  // `needs` lists the stores that the delayed requests depend on.
+  // `needs` lists the stores (MySQL, Redis) that the delayed requests depend on.
   values: { needs: listFromFailures('needs') },
   variants: {
     store: {

@@ -23,11 +23,12 @@ const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
 /** Returns the test cases in which the balancer only relays the failure of a node. */
-function relayedByBalancer(view: RunView, failsAlike: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
+function relayedByBalancer(view: RunView, hasSameFailure: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
   const { cells: allTestCases } = view;
-  return allTestCases.filter((testCase) => isThroughBalancer(testCase) && failsAlike(testCase) && failsDirectlyToo(view, testCase));
+  return allTestCases.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
 }
 
+/** `spreadMs` is the time over which the chunks of the stream arrived. `elsewhereMs`, used below, is that time on the nodes that serve as reference. */
 const describeBufferedStream = (testCase: JudgedCase): string | undefined =>
   factIfDefined`a complete stream arrived within ${joinDistinct(testCase, 'spreadMs')} ms in each of ${joinDistinct(testCase, 'tries')} tries`;
 

@@ -17,8 +17,7 @@ import type { Attribution } from './attribution.js';
 import { mayBeChance } from './observations.js';
 
 // Turns an attribution, the statistically most likely cause of some failures, into a finding with texts and evidence.
-// An attribution has `culprits` (the blamed suspects), `rivals` (other suspects that would explain the same) and `cells` (the explained test cases).
-// A suspect has a kind (`factor`, such as node) and a name (`level`, such as aisbf-2). A pair is a combination of 2 kinds, such as node and route.
+// An attribution blames some suspects (`culprits`) for some test cases (`cells`). A suspect has a kind (`factor`: node) and a name (`level`: aisbf-2).
 
 const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
 
@@ -36,7 +35,10 @@ function formatSuspects(suspects: readonly Suspect[]): string {
   return parts.join(' with ');
 }
 
-/** Maps a factor to the text variant of the pair finding. The default text is about nodes. A vantage is a machine that sent the requests. */
+/**
+ * A "pair" is a cause that combines 2 factors, such as a node and a route. The first factor selects the text variant of the finding.
+ * The default text is about nodes. A vantage is a machine that sent the requests.
+ */
 const PAIR_VARIANTS = {
   node: undefined,
   identity: 'identity',
@@ -45,7 +47,7 @@ const PAIR_VARIANTS = {
   entry: undefined,
   vantage: 'vantage',
 } as const;
-/** The same for a pair that has a rival. */
+/** The text variants for a pair that is tied with a rival, which is another cause that explains the same failures. */
 const TIED_PAIR_VARIANTS = {
   node: 'tied',
   identity: 'identity-tied',
@@ -65,19 +67,23 @@ function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
   return { factor, kept: formatSuspects(kept), changed: formatSuspects(changed) };
 }
 
-/** Returns the finding for suspects of 1 or 2 factors. Rivals are other suspects that explain the same failures. */
+/** Returns the finding for culprits of 1 or 2 factors. */
 function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
   const isPair = factorsOf(culprits).length > 1;
   // A phrase such as "on aisbf-3 as admin".
-  const pair = suspectsLocationPhrase(culprits);
+  const location = suspectsLocationPhrase(culprits);
   const [firstRival] = rivals;
   if (firstRival === undefined)
     return isPair
-      ? { id: 'failures-correlate-with-pair', variant: PAIR_VARIANTS[factor], values: { pair } }
+      ? { id: 'failures-correlate-with-pair', variant: PAIR_VARIANTS[factor], values: { pair: location } }
       : { id: `failures-correlate-with-${factor}`, variant: undefined };
   const rival = formatSuspects(firstRival);
   return isPair
-    ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, firstRival) } }
+    ? {
+        id: 'failures-correlate-with-pair',
+        variant: TIED_PAIR_VARIANTS[factor],
+        values: { pair: location, ...experimentFor(culprits, firstRival) },
+      }
     : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
@@ -93,7 +99,7 @@ const MAX_CHECKS_IN_TITLE = 3;
 const summarizeChecks = (checks: readonly string[]): string =>
   checks.length <= MAX_CHECKS_IN_TITLE ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
 
-/** Refines a finding whose failures are all the bare HTTP 500 of a node. */
+/** Switches a finding to its wording for a node that responds with HTTP 500 and no details, if the finding has such a wording. */
 function asServerError(finding: NamedFinding): NamedFinding {
   switch (finding.id) {
     case 'everything-fails':
@@ -115,13 +121,13 @@ function areServerErrors(view: RunView, { cells }: Attribution): boolean {
 
 /**
  * Adds a provider as a rival if only routes are blamed and all their failures used that provider. The route and the provider are then
- * indistinguishable (`aliased`). A chat that the provider is known to have completed clears the provider.
+ * indistinguishable (`aliased`). The provider is not added if it is known to have completed a chat.
  */
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
   const { culprits, cells, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
-  const [provider, ...others] = unique(cells.filter(isFailedCase).map(({ factors }) => factors.provider));
-  const usedOneProvider = provider !== undefined && others.length === 0;
+  const [provider, ...otherProviders] = unique(cells.filter(isFailedCase).map(({ factors }) => factors.provider));
+  const usedOneProvider = provider !== undefined && otherProviders.length === 0;
   const hasProviderRival = rivals.flat().some(({ factor }) => factor === 'provider');
   if (!usedOneProvider || hasProviderRival) return attribution;
   const isCompletedByProvider = (testCase: JudgedCase): boolean =>
@@ -156,8 +162,8 @@ const describeCodes = (attribution: Attribution): string => {
 
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
 function definiteReasonsOf({ cells }: Attribution): readonly string[] {
-  const concluded = cells.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
-  return uniqBy(concluded, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
+  const definiteFailures = cells.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
+  return uniqBy(definiteFailures, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
 }
 
 function describeRepeats({ cells }: Attribution): readonly string[] {
@@ -168,7 +174,7 @@ function describeRepeats({ cells }: Attribution): readonly string[] {
   return [`Repeated to find the cause: ${failedCount} of ${totalCount} attempts failed`];
 }
 
-const describeDoubtful = ({ doubtful }: Attribution): readonly string[] =>
+const describePossiblyAffected = ({ doubtful }: Attribution): readonly string[] =>
   doubtful.length === 0 ? [] : [`possibly affected too: ${doubtful.map(({ level }) => level).join(', ')}`];
 
 const RULE = 'attribution';
@@ -176,9 +182,9 @@ const RULE = 'attribution';
 /** True if a claim (a proposed finding) comes from the statistical attribution, and not from a hand-written rule. */
 export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 
-/** Converts a statistical attribution to a claim (a proposed finding), so that it is counted, waived and reported like that of a rule. */
-export function attributedClaim(view: RunView, located: Attribution): Claim {
-  const attribution = withConfoundedProvider(view, located);
+/** Converts a statistical attribution to a claim, so that it is counted, waived and reported like the claims of rules. */
+export function attributedClaim(view: RunView, initialAttribution: Attribution): Claim {
+  const attribution = withConfoundedProvider(view, initialAttribution);
   const finding = findingOf(attribution);
   return makeClaim(RULE, {
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
@@ -189,7 +195,7 @@ export function attributedClaim(view: RunView, located: Attribution): Claim {
       // Quotes the error messages of the failed responses.
       ...errorResponseFacts(view, attribution.cells),
       ...describeRepeats(attribution),
-      ...describeDoubtful(attribution),
+      ...describePossiblyAffected(attribution),
     ],
     explains: attribution.cells,
     comparedWith: 'same-checks',

@@ -30,14 +30,14 @@ export interface Attribution {
 }
 
 /**
- * Returns the cause and its rivals without duplicates. The rival "everything" is dropped unless it is aliased with the cause (no observation
- * distinguishes them), because it only means that no component stands out.
+ * Returns the cause and its rivals without duplicates. The rival "everything" only means that no component stands out. It is therefore
+ * dropped, unless no observation distinguishes it from the cause (`aliased`).
  */
 function alternativesOf(
   { kind, cause, rivals }: Located<ComparedFactor>,
-  namesOf: (cause: LocatedCause<ComparedFactor>) => readonly Suspect[],
+  suspectsOf: (cause: LocatedCause<ComparedFactor>) => readonly Suspect[],
 ): readonly (readonly Suspect[])[] {
-  const suspectLists = [cause, ...rivals].map(namesOf);
+  const suspectLists = [cause, ...rivals].map(suspectsOf);
   const distinctLists = new Map(suspectLists.map((suspects) => [JSON.stringify(suspects), suspects]));
   return [...distinctLists.values()].filter((suspects, index) => {
     const isCause = index === 0;
@@ -46,8 +46,8 @@ function alternativesOf(
 }
 
 /**
- * Moves a provider ahead of the route that it is confounded with, if the requests reached the provider. A misconfigured route would have
- * been rejected earlier.
+ * Reorders the alternatives if a route and its provider explain the failures equally well. The provider comes first if the requests
+ * reached the provider, because a node rejects the requests of a misconfigured route before that.
  */
 function likeliestFirst(alternatives: readonly (readonly Suspect[])[], cases: readonly JudgedCase[]): readonly (readonly Suspect[])[] {
   const [first = []] = alternatives;
@@ -71,20 +71,20 @@ const MIN_TOTAL_FAILURE_RATE = 0.95;
 /** Converts a cause that the engine located into an attribution to components of the cluster. */
 function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedCase[], storesOf: StoresOf): Attribution {
   const { kind, doubtful, rate } = located;
-  const namesOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
-  const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, namesOf), cells);
-  const namesComponent = located.cause.some(isComponent);
+  const suspectsOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
+  const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, suspectsOf), cells);
+  const blamesComponent = located.cause.some(isComponent);
   // A single wrong response may be random, even if it is the only one of its check.
   const isSingleRandomFailure = cells.length === 1 && cells.every(mayBeChance);
   if (kind === 'unattributed') return unattributed(cells);
-  if (!namesComponent && (isSingleRandomFailure || rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
-  // The engine says "everything" if all compared test cases fail, but they may all depend on one component.
+  if (!blamesComponent && (isSingleRandomFailure || rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
+  // The engine reports "everything" if all compared test cases fail. If those test cases share one component, that component is blamed.
   const kindForComponent = kind === 'everything' ? 'attributed' : kind;
   return {
     kind: isEverything(culprits) ? 'everything' : kindForComponent,
     culprits,
     rivals,
-    doubtful: doubtful.length === 0 ? [] : namesOf(doubtful),
+    doubtful: doubtful.length === 0 ? [] : suspectsOf(doubtful),
     cells,
   };
 }
@@ -97,38 +97,38 @@ const unattributed = (cells: readonly JudgedCase[]): Attribution => ({
   cells,
 });
 
-/** Merges attributions with the same suspects. A cause that affects only some checks is located once for each of them. */
+/** Merges attributions with the same suspects. The engine reports a cause that affects only some checks once for each check. */
 export function mergeBySuspects(attributions: readonly Attribution[]): readonly Attribution[] {
   const bySuspects = new Map<string, Attribution>();
   for (const attribution of attributions) {
     const key = JSON.stringify(attribution.culprits);
-    const known = bySuspects.get(key);
-    bySuspects.set(key, known === undefined ? attribution : { ...known, cells: unique([...known.cells, ...attribution.cells]) });
+    const earlier = bySuspects.get(key);
+    bySuspects.set(key, earlier === undefined ? attribution : { ...earlier, cells: unique([...earlier.cells, ...attribution.cells]) });
   }
   return [...bySuspects.values()];
 }
 
 /** Replaces attributions that together name every node with one attribution to "everything". */
 function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<string>): readonly Attribution[] {
-  const onNodes = attributions.filter(({ culprits }) => culprits.every(({ factor }) => factor === 'node'));
-  const named = new Set(onNodes.flatMap(({ culprits }) => culprits.map(({ level }) => level)));
-  const [first] = onNodes;
-  if (first === undefined || nodes.size < 2 || named.size < nodes.size) return attributions;
-  const all: Attribution = {
+  const nodeAttributions = attributions.filter(({ culprits }) => culprits.every(({ factor }) => factor === 'node'));
+  const blamedNodes = new Set(nodeAttributions.flatMap(({ culprits }) => culprits.map(({ level }) => level)));
+  const [first] = nodeAttributions;
+  if (first === undefined || nodes.size < 2 || blamedNodes.size < nodes.size) return attributions;
+  const wholeCluster: Attribution = {
     kind: 'everything',
     culprits: [WHOLE_CLUSTER_SUSPECT],
     rivals: [],
     doubtful: [],
-    cells: unique(onNodes.flatMap(({ cells }) => cells)),
+    cells: unique(nodeAttributions.flatMap(({ cells }) => cells)),
   };
-  return [all, ...attributions.filter((one) => !onNodes.includes(one))];
+  return [wholeCluster, ...attributions.filter((one) => !nodeAttributions.includes(one))];
 }
 
 /** Adds to each attribution the unattributed failures that come from the same response. Several checks may evaluate one response. */
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
-  const located = new Set(found.flatMap((one) => one.cells));
+  const attributedCases = new Set(found.flatMap((one) => one.cells));
   const unattributedByResponse = groupedBy(
-    cases.filter((testCase) => isFailure(testCase) && !located.has(testCase)),
+    cases.filter((testCase) => isFailure(testCase) && !attributedCases.has(testCase)),
     // The first entry of `evidence` is the key of the request that decided the result.
     ({ verdict }) => verdict.evidence[0],
   );
@@ -144,16 +144,18 @@ function withSameResponses(found: readonly Attribution[], cases: readonly Judged
 /** The factors by which the statistical engine compares test cases. */
 export const CASE_COMPARISON_OPTIONS: LocateOptions<ComparedFactor> = {
   factors: [...countedFactors, 'store', 'check'],
-  // Several nodes may fail as a group. A check is no cause, and only limits where a cause is visible.
+  // Several nodes may fail as a group.
   grouped: 'node',
+  // A check cannot be a cause. It only limits where a cause is visible.
   scope: 'check',
 };
 
 const blamesOnlyStore = ({ culprits: [first, ...more] }: Attribution): boolean => first?.factor === 'store' && more.length === 0;
 
 /**
- * Merges a failing store with the nodes that fail when they use it. A failure seen in the store itself names no node. If only one node
- * fails at the store, that node is the cause. If several do, the store is the cause, and it absorbs each node that fails nowhere else.
+ * Merges the attribution to a store with the attributions to nodes that use the store. This applies if some failures were seen directly in
+ * the store, without a node. If none of the store's failures involve a node, a failing node that needs the store can absorb them. If they
+ * involve several nodes, the store is the cause. It then absorbs each node whose failures all need the store.
  */
 function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
   const result = [...attributions];
@@ -189,13 +191,15 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
   for (const attribution of attributions) {
     const [provider, another] = attribution.culprits;
     if (provider?.factor !== 'provider' || another !== undefined) continue;
-    const users = new Set(cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ cell }) => cell.identity));
-    const identityIndex = result.findIndex(
-      ({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && users.has(suspect.level),
+    const identitiesOfProvider = new Set(
+      cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ cell }) => cell.identity),
     );
-    const cause = result[identityIndex];
-    if (users.size !== 1 || cause === undefined) continue;
-    result[identityIndex] = { ...cause, cells: unique([...cause.cells, ...attribution.cells]) };
+    const identityIndex = result.findIndex(
+      ({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && identitiesOfProvider.has(suspect.level),
+    );
+    const identityAttribution = result[identityIndex];
+    if (identitiesOfProvider.size !== 1 || identityAttribution === undefined) continue;
+    result[identityIndex] = { ...identityAttribution, cells: unique([...identityAttribution.cells, ...attribution.cells]) };
     result.splice(result.indexOf(attribution), 1);
   }
   return result;
@@ -211,14 +215,14 @@ export function attributeRemainder(
   cases: readonly JudgedCase[],
   storesOf: StoresOf = () => ({ byCheck: [], byToken: [] }),
 ): readonly Attribution[] {
-  const probes = observationsOf(cases, storesOf);
-  const located = locate(
-    probes.map(({ observation }) => observation),
+  const observedCases = observationsOf(cases, storesOf);
+  const causes = locate(
+    observedCases.map(({ observation }) => observation),
     CASE_COMPARISON_OPTIONS,
   );
-  const found = located
+  const found = causes
     .map((cause) => {
-      const failedCases = unique(cause.failures.flatMap((index) => probes[index]?.cell ?? []));
+      const failedCases = unique(cause.failures.flatMap((index) => observedCases[index]?.cell ?? []));
       return attributionOf(cause, failedCases, storesOf);
     })
     .filter(({ kind, cells }) => kind !== 'unattributed' && cells.length > 0);

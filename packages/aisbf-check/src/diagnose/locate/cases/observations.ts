@@ -39,8 +39,8 @@ const countsIn = (entry: Json): Counts => ({
 /** The context that is needed to find the components on the path of a test case. */
 interface Paths {
   readonly storesOf: StoresOf;
-  /** The providers that {@link selfIdentifyingProviders} returns for the compared test cases. */
-  readonly named: ReadonlySet<string>;
+  /** The providers that identify themselves in all their completions. */
+  readonly selfIdentifying: ReadonlySet<string>;
 }
 
 /** Returns the nodes that a test case involves. A read from the shared cache also involves the node that wrote the entry. */
@@ -53,10 +53,10 @@ function involvedLevels(
   testCase: JudgedCase,
   factor: (typeof countedFactors)[number],
   node: string | undefined,
-  { named }: Paths,
+  { selfIdentifying }: Paths,
 ): readonly string[] {
   if (factor === 'node') return involvedNodes(testCase, node);
-  return factor === 'provider' ? possibleServingProviders(testCase, named) : unique(levelsOf(testCase, factor));
+  return factor === 'provider' ? possibleServingProviders(testCase, selfIdentifying) : unique(levelsOf(testCase, factor));
 }
 
 /** Returns the components that a test case passed through. If several of one kind are possible, each gets an equal probability (`share`). */
@@ -66,10 +66,11 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
   const { check, part = '' } = testCase.cell;
-  const { byCheck, byToken } = paths.storesOf(testCase);
+  // The stores (MySQL, Redis) that the check itself needs, and the stores in which the node looks up the token.
+  const { byCheck: checkStores, byToken: tokenStores } = paths.storesOf(testCase);
   return [
     ...levels,
-    ...unique([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),
+    ...unique([...checkStores, ...tokenStores]).map((level) => ({ factor: 'store' as const, level })),
     { factor: 'check', level: check },
     // A check may have several parts, and a cause may affect only one of them.
     { factor: 'check', level: `${check}/${part}` },
@@ -82,7 +83,7 @@ const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry ==
 /** A single request can fail with these result codes by chance. */
 const CHANCE_CODES: readonly ResultCode[] = [
   'no-answer',
-  'garbage',
+  'garbage', // A malformed response.
   'unexpected-status',
   'unexpected-content',
   'refused',
@@ -107,7 +108,7 @@ const CERTAIN_FAILURE_WEIGHT = 3;
  * @param unknown `['node']` if any node may have served the requests, otherwise empty
  */
 function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
-  // Counts that contradict the result are not failures. They may be expected rejections, for example.
+  // Counts are ignored if they contradict the result. For example, a test case that passed may have counted expected rejections.
   const matchesResult = (counts: readonly Counts[]): boolean => {
     const hasRequests = counts.some(({ of }) => of > 0);
     const hasFailures = counts.some(({ failed }) => failed > 0);
@@ -134,13 +135,13 @@ const isStoreFailure = (testCase: JudgedCase): boolean => testCase.verdict.statu
 export const isBlockedByCooldown = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
-/** True if the request was skipped because its target was always slow. It would have been slow too. */
+/** True if the request was skipped because all earlier requests to its target were slow. This request would have been slow too. */
 const isSkippedAsSlow = (testCase: JudgedCase): boolean => dataString(testCase, 'because') === 'known-slow';
 
 const impliesFailure = (testCase: JudgedCase): boolean =>
   isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
 
-/** True if the attribution must explain the test case. */
+/** True if the test case failed or implies a failure, so that the search must find a cause for it. */
 export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
 
 /** True if the test case is evidence for or against a component. */
@@ -151,9 +152,9 @@ export function observationsOf(
   cases: readonly JudgedCase[],
   storesOf: StoresOf,
 ): readonly { readonly cell: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
-  // A balancer without failures may be avoiding a broken node, so its requests are no evidence in favour of any node.
+  // If no request through the balancer failed, the balancer may be avoiding a broken node. Its requests then count for no node.
   const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
-  const paths = { storesOf, named: selfIdentifyingProviders(cases) };
+  const paths = { storesOf, selfIdentifying: selfIdentifyingProviders(cases) };
   return cases.flatMap((testCase) => {
     const unknownFactors: readonly 'node'[] = hasFailureOnUnknownNode && hasUnknownNode(testCase) ? ['node'] : [];
     return toObservations(testCase, unknownFactors, paths).map((observation) => ({ cell: testCase, observation }));

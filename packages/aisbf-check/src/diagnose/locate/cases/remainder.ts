@@ -17,20 +17,19 @@ import { isBlockedByCooldown, isFailure, isInformativeCase } from './observation
 // Finds causes for the "remainder": the failures that no hand-written rule explains. The result is a list of attributions. Each blames
 // `culprits` (a kind, `factor`, and a name, `level`), lists alternative suspects (`rivals`), and holds the explained test cases (`cells`).
 
-/** Returns the unexplained test cases of each check that has an unexplained failure. Passing ones are included for comparison. */
+/** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
 export function unexplainedCasesOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   const unexplained = testCases.filter(({ id }) => !explained.has(id));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
   return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
 }
 
-/**
- * True if an attribution is worth reporting although none of its test cases failed outright. An unreadable store is evidence only against
- * that store. A provider in cooldown is evidence only against a node, when other nodes succeed with the same provider.
- */
+/** True if an attribution is worth reporting although its test cases are only inconclusive. */
 function isWorthReporting({ kind, culprits, rivals, cells: testCases }: Attribution): boolean {
+  // AISBF suspends a failing provider for a while (cooldown). That is reported only if every possible cause involves a node.
   if (testCases.every(isBlockedByCooldown))
     return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
+  // The other inconclusive test cases, such as a failed query, are reported only if MySQL or Redis is certainly the cause.
   const isCertain = kind === 'attributed';
   return isCertain && culprits.every(({ factor }) => factor === 'store');
 }
@@ -46,7 +45,7 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
   const callers = unique(errors.flatMap(({ cell }) => cell.identity ?? []));
-  // If only some nodes fail and they never reach the database, their link to it is broken instead.
+  // Some nodes may fail only because their link to MySQL is broken. A node that serves a user has looked up the token, so its link works.
   const servesSomeUser = (node: string): boolean =>
     directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.cell.identity));
   const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);

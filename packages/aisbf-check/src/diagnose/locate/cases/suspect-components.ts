@@ -21,9 +21,9 @@ export const isComponent = ({ factor, level }: Levels[number]): boolean =>
 const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
 
 /** Returns the single node, balancer, provider or store that all these test cases depend on, if there is one. */
-function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
+function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
   /** Returns a suspect if every test case has exactly one level of the factor, and it is the same level. */
-  const soleShared = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
+  const sharedSuspect = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
     const levelLists = cases.map((testCase) => levelsOf(testCase));
     if (levelLists.some((levels) => levels.length !== 1)) return undefined;
     const [level, ...otherLevels] = unique(levelLists.flat());
@@ -34,21 +34,21 @@ function sharedBy(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | u
     return node === undefined ? [] : [node];
   };
   return (
-    soleShared('node', nodesOfCase) ??
+    sharedSuspect('node', nodesOfCase) ??
     (allUseBalancer(cases) ? balancer : undefined) ??
-    soleShared('provider', providersOf) ??
-    soleShared('store', (testCase) => storesOf(testCase).byCheck)
+    sharedSuspect('provider', providersOf) ??
+    sharedSuspect('store', (testCase) => storesOf(testCase).byCheck)
   );
 }
 
 /**
- * Translates a cause from the statistical engine into suspects. For a node paired with a store it names the node, because
- * the store serves the other nodes. For a whole check it blames what all test cases of that check depend on.
+ * Translates a cause from the statistical engine into suspects. If the cause is a node with a store (MySQL or Redis), only the node is blamed,
+ * because the store works for the other nodes. If the cause names no component, a component that all the test cases share is blamed.
  */
 export function componentsOf(cause: Levels, cases: readonly JudgedCase[], storesOf: StoresOf): readonly Suspect[] {
-  const named = cause.filter(isComponent);
-  const hasNode = named.some(({ factor }) => factor === 'node');
-  const components = named.flatMap(({ factor, level }): readonly Suspect[] => {
+  const componentLevels = cause.filter(isComponent);
+  const hasNode = componentLevels.some(({ factor }) => factor === 'node');
+  const components = componentLevels.flatMap(({ factor, level }): readonly Suspect[] => {
     // `isComponent` has already removed the checks. This line only narrows the type.
     if (factor === 'check') return [];
     if (factor === 'store' && hasNode) return [];
@@ -57,5 +57,5 @@ export function componentsOf(cause: Levels, cases: readonly JudgedCase[], stores
   // If a node fails only through the balancer, the link between the two is the suspect.
   const failsOnlyThroughBalancer = hasNode && components.length === 1 && allUseBalancer(cases);
   if (failsOnlyThroughBalancer) return [balancer, ...components];
-  return components.length > 0 ? components : [sharedBy(cases, storesOf) ?? WHOLE_CLUSTER_SUSPECT];
+  return components.length > 0 ? components : [sharedComponentOf(cases, storesOf) ?? WHOLE_CLUSTER_SUSPECT];
 }
