@@ -3,14 +3,15 @@ import * as definitions from './definitions.js';
 
 // The catalogue of all findings that the diagnosis can report.
 
-/** Every definition with its literal types, from which the compiler derives ids, variant names and placeholders. */
+/** The union of the literal types of all definitions. The compiler derives the ids, variant names and placeholders from this type. */
 export type KnownDefinition = (typeof definitions)[keyof typeof definitions];
 
 export type FindingId = KnownDefinition['id'];
 
-/** A definition whose own id, and the ids of the findings that it takes precedence over, are known to exist. */
+/** A definition in which every finding id is checked by the compiler. */
 export interface CatalogueEntry extends FindingDefinition {
   readonly id: FindingId;
+  /** This finding is preferred to the listed ones, if they explain the same failures. */
   readonly outranks?: readonly FindingId[];
 }
 

@@ -1,33 +1,32 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for failures that no rule explains, and that only correlate with a component or follow a pattern.
-// The diagnosis chooses a finding and one of its `variants`, which override its fields, and fills in the {placeholders}.
-// A `tied` variant applies if another component, the rival, explains the failures as well as the suspect does.
-// `followsQuotedError` lets the class of the error messages, such as DNS or TLS, replace the first troubleshooting step (`firstCheck`).
+// Defines the findings for failures whose exact cause is unknown. The failures only correlate with a component, the {suspect}.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
-/** The wording for a pair of components of which either may be the cause. The user keeps one of them and changes the other. */
+/** The wording for 2 components of which either may be the cause. The user repeats the request with one {kept} and the other {changed}. */
 const TIED_PAIR = {
   title: 'Requests fail {pair}',
   firstCheck: 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.',
 } as const;
 
-const correlatesWith = <const One extends string, const Several extends string>(one: One, several: Several) =>
-  ({ one: `Failures correlate with ${one} {suspect}`, several: `Failures correlate with ${several} {suspect}` }) as const;
+const correlatesWith = <const Singular extends string, const Plural extends string>(singular: Singular, plural: Plural) =>
+  ({ one: `Failures correlate with ${singular} {suspect}`, several: `Failures correlate with ${plural} {suspect}` }) as const;
 
 const compareWithAnother = <const Factor extends string>(factor: Factor) =>
   `Send one failed request with ${factor} {suspect} by hand, then with another ${factor}, and compare the responses.` as const;
 
-/** Returns the wording for a suspect whose failures another component, the rival, explains equally well. */
-const tiedWithRival = <const One extends string, const Several extends string>(one: One, several: Several) =>
+/** Returns the wording for a tie: another component, the {rival}, explains the failures as well as the suspect does. */
+const tiedWithRival = <const Singular extends string, const Plural extends string>(singular: Singular, plural: Plural) =>
   ({
     title: {
-      one: `Failures correlate with ${one} {suspect} (or {rivals})`,
-      several: `Failures correlate with ${several} {suspect} (or {rivals})`,
+      one: `Failures correlate with ${singular} {suspect} (or {rivals})`,
+      several: `Failures correlate with ${plural} {suspect} (or {rivals})`,
     },
-    firstCheck: `Send a request with ${one} {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.`,
+    firstCheck: `Send a request with ${singular} {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.`,
   }) as const;
 
-/** The wording for an unhandled exception in the nodes. The suspect is then not the cause: it only says which requests hit the exception. */
+/** The wording for an unhandled exception in the nodes. The suspect is not the cause. It only shows which requests hit the exception. */
 const SERVER_ERROR = {
   layer: 'node',
   symptom: null,
@@ -57,6 +56,7 @@ export const failuresCorrelateWithEntry = {
         'Send a request with {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  // The kind of error in the responses may replace `firstCheck` with a more specific first step.
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
@@ -105,6 +105,7 @@ export const failuresCorrelateWithPair = {
   variants: {
     'server-error': SERVER_ERROR,
     tied: TIED_PAIR,
+    // These variants file the finding under the layer of one of the 2 components.
     identity: { layer: 'auth', symptom: 'token-works-here-not-there', fix: null },
     'identity-tied': { ...TIED_PAIR, layer: 'auth', symptom: 'token-works-here-not-there', fix: null },
     route: { layer: 'route', symptom: null, fix: null },
@@ -147,6 +148,7 @@ export const failuresCorrelateWithRoute = {
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
+/** A store is the shared MySQL or Redis. */
 export const failuresCorrelateWithStore = {
   id: 'failures-correlate-with-store',
   title: 'Failures correlate with {suspect}',

@@ -4,8 +4,8 @@ import type { AttributionKind, Fix, Suspect, Symptom } from '../../model/finding
 import type { Layer, Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
-// The types with which findings are defined. A finding is a problem that the diagnosis reports, and its suspects are the components it blames.
-// A finding comes from the declarative `detect` of its definition, from a rule (hand-written code), or from a statistical comparison of failures.
+// The types with which findings are defined. A finding is a problem that the diagnosis reports. Its suspects are the blamed components.
+// Most definitions say in `detect` when their finding applies. Other findings come from hand-written rules, or from statistics on the failures.
 
 /**
  * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value.
@@ -17,7 +17,7 @@ export const formsOf = (text: Text): readonly string[] => (typeof text === 'stri
 
 export const PLACEHOLDER = /\{(\w+)\}/g;
 
-/** A possible cause of what the title reports, and the command or log line that distinguishes it from the other causes. */
+/** A possible cause of a finding. `check` tells the user how to confirm this cause, for example by a command or a log line. */
 export interface PossibleCause {
   readonly cause: string;
   readonly check: string;
@@ -35,7 +35,7 @@ export interface Wording {
   readonly fix: Fix | null;
   /** The first thing that the user should look at. */
   readonly firstCheck: Text;
-  /** Two or three causes, the most likely first, if the title states none. A variant with a title of its own does not inherit them. */
+  /** Two or three possible causes, the most likely first. A variant with its own title does not inherit the causes of its finding. */
   readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];
 }
 
@@ -64,7 +64,7 @@ export interface Match {
   readonly suspects: readonly Suspect[];
   /** The nodes that have the failures. */
   readonly nodes: readonly string[];
-  /** True if several nodes have the failures, and no comparable node lacks them. */
+  /** True if there are several nodes and all of them have the failures. `Condition.comparable` says which nodes count. */
   readonly isOnEveryNode: boolean;
 }
 
@@ -80,23 +80,23 @@ export interface Condition {
   readonly where?: CasePredicate;
   /** The finding applies only to the groups for which this returns true. */
   readonly when?: (match: Match) => boolean;
-  /** With `all`, the finding applies only if every node has the failures. With `some`, it applies only if not every node has them. */
+  /** `all` requires that every node has the failures. `some` requires that at least one node is free of them. */
   readonly onNodes?: 'all' | 'some';
-  /** A node counts for "every node" only if one of its test cases satisfies this. Default: all nodes count. */
+  /** Limits which nodes count as "every node": one test case of the node must satisfy this predicate. Default: all nodes count. */
   readonly comparable?: CasePredicate;
-  /** Failures for which this returns different values become different findings. */
+  /** Returns a key for a failure. Failures with different keys become different findings. */
   readonly splitBy?: (testCase: JudgedCase, view: RunView) => unknown;
   /** Whether several components share one finding. Default: true if the title has the form `several`. */
   readonly combine?: boolean;
 }
 
-/** Says what a finding shows and accounts for, once its condition is met. */
+/** Says what a finding reports, once its condition is met. */
 export interface Explanation {
   /** The effects of the failures, which get no finding of their own. Test cases that passed are ignored. */
   readonly explains?: (match: Match) => readonly JudgedCase[];
   /** The lines of evidence. Undefined lines and duplicates are dropped. Default: the reasons of the failing results. */
   readonly facts?: (match: Match) => readonly (string | undefined)[];
-  /** The command that the user should run next. If it is absent or undefined, the command repeats the request that failed. */
+  /** Returns the command that the user should run next. Default: a command that repeats the failed request. */
   readonly next?: (match: Match) => string | undefined;
   /** Default: the components that have the failures. */
   readonly suspects?: (match: Match) => readonly Suspect[];
@@ -104,7 +104,10 @@ export interface Explanation {
   readonly rivals?: (match: Match) => readonly (readonly Suspect[])[];
   /** How certain it is that the suspects, and not the rivals, are the cause. */
   readonly attribution?: AttributionKind;
-  /** The total in "3 of 20 failed". With `same-checks` it is all test cases of the same checks. Default: the same requests to other components. */
+  /**
+   * Says which test cases make up the 20 in "3 of 20 failed".
+   * `same-checks` counts all test cases of the failed checks. The default counts the same requests to other components.
+   */
   readonly comparedWith?: Claim['comparedWith'];
 }
 
@@ -112,25 +115,25 @@ export interface Detection extends Condition, Explanation {}
 
 /** Overrides some fields of a finding. If a variant has none of `when`, `detect` and `refinesWhen`, a rule selects it by name. */
 export interface Variant extends Partial<Wording>, Explanation {
-  /** Applies the variant to a match of the finding's own `detect`. All variants that hold are applied, in their order. */
+  /** Tested when the finding's own `detect` has matched. Every variant whose `when` is true is applied, in the order of definition. */
   readonly when?: (match: Match) => boolean;
-  /** Detects the variant independently. It then shares only the wording of the finding. */
+  /** Detects the variant independently of the finding's own `detect`. The variant then inherits only the finding's wording. */
   readonly detect?: Detection;
-  /** Overrides the wording after all other variants, whichever `detect` matched. Only the first variant for which this holds is applied. */
+  /** Like `when`, but applied last, whichever `detect` matched. Only the first variant whose `refinesWhen` is true is applied. */
   readonly refinesWhen?: (match: Match) => boolean;
 }
 
 /** All that the program knows about one finding. Its page in the documentation holds prose only. */
 export interface FindingDefinition extends Wording {
   readonly id: string;
-  /** Absent if only a rule, the statistical attribution or a variant makes this finding. */
+  /** Absent if the finding comes only from a rule, from statistics, or from the `detect` of a variant. */
   readonly detect?: Detection;
   /** The values of the placeholders, for findings that `detect` makes. Rules pass their own values. */
   readonly values?: Readonly<Record<string, (match: Match) => string | undefined>>;
   readonly variants?: Readonly<Record<string, Variant>>;
-  /** True if the finding proves no cause. Its `firstCheck` is then chosen by the kind of error that the failed requests got. */
+  /** True if the finding proves no cause. The kind of error in the responses, such as DNS or TLS, may then replace `firstCheck`. */
   readonly followsQuotedError?: true;
-  /** The ids of findings over which this one is preferred where both explain the same failures. */
+  /** This finding is preferred to the findings with these ids, if they explain the same failures. */
   readonly outranks?: readonly string[];
 }
 

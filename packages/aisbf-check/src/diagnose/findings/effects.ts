@@ -13,38 +13,38 @@ import {
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
-// These functions select the test cases that are only effects of a fault, so that those test cases get no finding of their own.
-// Each takes a `Match`: the `failures` behind a finding, the `nodes` that have them, and all test cases (`cases`) of the blamed components.
-// `view.cells` holds all test cases of the run. A test case is "blocked" if another failure kept it from being evaluated.
+// These functions select the test cases that are only side effects of a fault. A side effect gets no finding of its own.
+// Each function takes a `Match`, which holds the failures behind one finding and the nodes that have those failures.
 
 type Predicate = (testCase: JudgedCase) => boolean;
 
-/** The blocked test cases of the blamed components. */
+/** The test cases of the blamed components that were blocked: another failure kept them from being evaluated. */
 export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlockedByOtherFailure);
 
-/** The test cases that did not pass on the nodes, and the comparisons that lacked these nodes. */
+/** The failed and blocked test cases of the failing nodes, and the comparisons for which no other node was left. */
 export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] => nodes.flatMap((node) => casesAffectedByNode(view, node));
 
-/** The chats through the balancer that the nodes may have served, and that were blocked or failed in the given way. */
+/** The chats through the balancer that a failing node may have served. A chat must be blocked, or satisfy `failsAlike`. */
 export const affectedBalancerChats = ({ view, nodes }: Match, failsAlike: Predicate): readonly JudgedCase[] =>
   nodes.flatMap((node) => balancerChatsExplainedBy(view, node, failsAlike));
 
-/** The chats through the balancer that fail like a direct chat to one of the nodes, or that failed and were served by one of the nodes. */
+/** The chats through the balancer that fail like a direct chat to a failing node, or that failed on such a node. */
 export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   nodes.flatMap((node) => {
     const failsLikeDirectChat = (chat: JudgedCase): boolean => failsLikeDirectChatOn(view, node)(chat);
+    // `factors.node` is the node that served the chat.
     const failedOnNode = (chat: JudgedCase): boolean => isFailedCase(chat) && chat.factors.node === node;
     return balancerChatsExplainedBy(view, node, (chat) => failsLikeDirectChat(chat) || failedOnNode(chat));
   });
 
-/** The test cases through the balancer that the nodes are known to have served. */
+/** The test cases that the balancer is known to have sent to a failing node. */
 export const casesServedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
 
-/** The reads through the balancer, if the nodes account for their failures. */
+/** The test case that sums up the read requests through the balancer, if the failing nodes explain its failure. */
 export const affectedBalancerReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
-/** The cache reads that depended on a write through one of the nodes. */
+/** The cache reads that depended on a write through a failing node. */
 export const affectedCacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => cacheReadsDependingOn(view, nodes);
 
 /** The chats that were blocked by a cooldown. When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
@@ -60,7 +60,7 @@ export function chatsBlockedByCooldown({ view, failures }: Match): readonly Judg
 
 /** Streams that only looked buffered, because the blamed components delay every response for longer than a stream lasts. */
 export function streamsHiddenByDelay({ failures, cases }: Match): readonly JudgedCase[] {
-  // A test case without a route calls no provider, so its delay is that of the component alone.
+  // A test case without a route calls no provider. Its duration therefore shows the delay of the blamed component alone.
   const delaysMs = failures.filter(({ cell }) => cell.route === undefined).map((failure) => dataNumber(failure, 'ms'));
   return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamHiddenByDelay(testCase, delayMs)));
 }

@@ -2,8 +2,8 @@ import type { FindingDefinition } from './definition.js';
 
 // Defines the findings for the comparison of two environments, such as staging and production.
 // {candidate} is the environment under test, and {reference} is the one that it is compared with.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
 export const configurationDiffers = {
   id: 'configuration-differs',

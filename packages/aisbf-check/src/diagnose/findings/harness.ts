@@ -1,9 +1,7 @@
 import type { FindingDefinition } from './definition.js';
 
 // Defines the findings for the test run itself: its coverage, shards, flaky tests and waivers.
-// A shard is one part of a run that was split up. A waiver is an entry in the cluster file that tolerates a known finding until a date.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
 
 export const coverageTooSmall = {
   id: 'coverage-too-small',
@@ -15,6 +13,7 @@ export const coverageTooSmall = {
   firstCheck: 'Add a user to the cluster file: {example}.',
 } as const satisfies FindingDefinition;
 
+/** A shard is one part of a run that was split up. */
 export const shardFails = {
   id: 'shard-fails',
   title: '{count} test cases fail in shard {shard}',
@@ -38,6 +37,7 @@ export const testsFlaky = {
   firstCheck: 'Look at what these tests share. Applications send a request only once, so they meet the first result.',
 } as const satisfies FindingDefinition;
 
+/** A waiver is an entry in the cluster file that tolerates a known finding until a date. */
 export const waiverExpired = {
   id: 'waiver-expired',
   title: 'The waiver for {finding} expired on {date}',

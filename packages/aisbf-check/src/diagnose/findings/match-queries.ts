@@ -23,7 +23,7 @@ export const someFailureHasData =
 /** True if each of these test cases is one of the failures of the match. */
 export const areAllAmongFailures = ({ failures }: Match, cases: readonly JudgedCase[]): boolean => isSubset(failures, cases);
 
-/** Returns as the suspect the node that a MySQL or Redis check has blamed. Use it only for failures whose data has the field `faultyNode`. */
+/** Returns the node that a MySQL or Redis check has blamed, as a suspect. The data of the failures must have the field `faultyNode`. */
 export function faultyNode({ failures }: Match): readonly Suspect[] {
   const nodeId = joinDistinct(failures, 'faultyNode') ?? '';
   return [nodeSuspect(nodeId)];

@@ -13,17 +13,18 @@ import { affectedBalancerReads, blockedCases, failuresOfNodes } from './effects.
 import { someFailureHasData } from './match-queries.js';
 import { suggestDoctor } from './next-commands.js';
 
-// Defines the findings for failures that affect all nodes at once, or the network between this machine and the cluster.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `variants` override fields in special cases. A finding without `detect` is detected by code elsewhere. "Here" is the machine that runs the tests.
+// Defines the findings for failures that affect all nodes at once, or the network between this machine ("here") and the cluster.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
+// A finding without `detect` is detected by code elsewhere.
 
-/** Names what a test case sent its requests to. A neighbour is a node of another environment that the cluster file declares. */
+/** Returns the name of a test case's target. A neighbour is a node of another environment, such as staging. */
 function targetNameOf({ cell: testCase }: JudgedCase): string {
   if (testCase.node !== undefined) return testCase.node;
   const targetsBalancer = testCase.entry === 'balancer' || testCase.check === 'balancer-parity';
   return targetsBalancer ? 'the balancer' : 'a neighbour';
 }
+
+const MAX_QUOTED_REASONS = 3;
 
 export const everyNodeDropsConnections = {
   id: 'every-node-drops-connections',
@@ -45,6 +46,7 @@ export const everyNodeDropsConnections = {
       const someRequestToNodePassed = cases.filter(hasNode).some(isPassedCase);
       return areOnEveryWorkingNode(view, failuresOtherThanChats) && someRequestToNodePassed;
     },
+    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...match.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer),
       ...blockedCases(match),
@@ -54,8 +56,9 @@ export const everyNodeDropsConnections = {
       factIfDefined`${countText(failures, 'request')} got no response on all nodes, while each node responded to others`,
       singleIdentityFact(view, failures),
     ],
-    // The cause counts as certain, and the failures are counted among all test cases of the same checks.
+    // `attributed` means that no other suspect fits the failures.
     attribution: 'attributed',
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
 } as const satisfies FindingDefinition;
@@ -79,11 +82,12 @@ export const proxyFails = {
       ...failuresOfNodes(match).filter(isBlockedByOtherFailure),
     ],
     facts: ({ failures }) => [
-      ...firstDistinctLines(3, reasonsOf(failures)),
+      ...firstDistinctLines(MAX_QUOTED_REASONS, reasonsOf(failures)),
       factIfDefined`${countText(failures, 'test case')} could not be evaluated; this says nothing about the cluster`,
     ],
     next: suggestDoctor,
   },
+  // These functions fill in the {placeholders} of the texts.
   values: { proxy: listFromFailures('proxy'), places: listFromFailures(targetNameOf) },
   variants: {
     credentials: {
@@ -141,6 +145,7 @@ export const nodesStoppedResponding = {
   fix: 'infrastructure',
   firstCheck:
     "Send a request to a node from another machine. If it responds there, something blocks this one after so many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['every-node-drops-connections', 'every-chat-fails'],
 } as const satisfies FindingDefinition;
 

@@ -3,8 +3,7 @@ import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './definition.js';
 
-// Shell commands that findings suggest to the user as the next step. Each is built from a `Match`: the failures behind the finding, the nodes
-// that have those failures, and the whole run (`view`).
+// Builds the shell commands that findings suggest to the user as the next step. A `Match` holds the failures behind one finding.
 
 /** Suggests `aisbf-check doctor`. */
 export const suggestDoctor = ({ view }: Match): string => rerunDoctorCommand(view);
@@ -20,7 +19,10 @@ export const suggestRedisCli =
   ({ view }: Match): string =>
     redisCli(view, command);
 
-/** Suggests an SQL statement. The statement must be free of characters that a shell expands in double quotes. */
+/**
+ * Suggests an SQL statement. The statement must be free of characters that a shell expands in double quotes.
+ * The command ends in a shell comment, which tells the user to log in as `account`.
+ */
 export const suggestSql =
   (statement: string, account = 'an administrator') =>
   (): string =>

@@ -13,9 +13,7 @@ import { affectedBalancerChats, affectedBalancerReads, blockedCases } from './ef
 import { someFailureHasCode } from './match-queries.js';
 
 // Defines the findings for the rate limits that nodes and proxies apply to clients.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `variants` override fields in special cases. `joinDistinct` and `listFromFailures` list the values of a field of the results' data.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
 /** True if the rejections come from a proxy and never from a node. `basis.author` is the component that produced a response. */
 function isLimitedByProxy({ failures }: Match): boolean {
@@ -26,10 +24,13 @@ function isLimitedByProxy({ failures }: Match): boolean {
 /** Blames the rate limit setting in aisbf.json instead of a node. */
 const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
 
+/** Returns one line of evidence for each node, such as "aisbf-1 rejected 3 of 20". */
 const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
-  Object.entries(dataObject(testCase, 'byNode')).map(
-    ([node, counts]) => `${node} rejected ${numberAtKey(counts, 'refused')} of ${numberAtKey(counts, 'of')}`,
-  );
+  Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => {
+    const rejectedRequests = numberAtKey(counts, 'refused');
+    const allRequests = numberAtKey(counts, 'of');
+    return `${node} rejected ${rejectedRequests} of ${allRequests}`;
+  });
 
 const declaredLimitFacts = ({ failures }: Match) => [
   factIfDefined`declared: ${joinDistinct(failures, 'requests')} requests in ${joinDistinct(failures, 'windowSeconds')} s, counted per ${joinDistinct(failures, 'declared')}`,
@@ -48,6 +49,7 @@ export const nodeRateLimits = {
     component: 'node',
     where: (testCase, view) => isClientRateLimited(testCase) && !isOnBrokenNode(view, testCase),
     when: ({ view, failures }) => areSpecificToNode(view, failures),
+    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...blockedCases(match),
       ...affectedBalancerChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
@@ -56,10 +58,11 @@ export const nodeRateLimits = {
     facts: ({ failures }) => [
       factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same`,
     ],
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   variants: {
-    // The rule in rules/client-refused.ts selects this variant.
+    // The node rejected requests, but served them at a slower pace. rules/client-refused.ts selects this variant.
     slows: { severity: 'warning' },
     'by-proxy': {
       when: isLimitedByProxy,
@@ -78,6 +81,7 @@ export const everyNodeRateLimits = {
   fix: 'harness',
   firstCheck:
     'Compare client_rate_limiting in aisbf.json with what a run sends (aisbf-check diagnose --plan): send less with --check, --route and --node, or exempt the address of this machine.',
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-rate-limits'],
   detect: {
     component: 'cluster',
@@ -159,7 +163,7 @@ export const rateLimitNotAsDeclared = {
   },
 } as const satisfies FindingDefinition;
 
-/** The rule in rules/client-refused.ts detects this finding. It is preferred to those in `outranks` if they explain the same failures. */
+/** The code in rules/client-refused.ts detects this finding. */
 export const clientRefused = {
   id: 'client-refused',
   title: 'This client was refused after it sent many requests',

@@ -8,11 +8,16 @@ import { suggestRedisCli } from '../next-commands.js';
 import { hasRedisFailurePattern, isCacheMiss } from './redis-cases.js';
 
 // Defines the findings for a shared Redis that refuses writes or loses keys.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding `when` their condition holds. `next` is the command that the user should run next.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
-/** Returns the side effects of refused writes. Vanished keys are among them: a full Redis evicts keys, and a new replica drops its keys. */
+/** Returns a line of evidence that quotes the error messages of Redis. The result data stores the messages as `words`. */
+const redisErrorFact = (failures: readonly JudgedCase[]): string | undefined =>
+  factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`;
+
+/**
+ * Returns the side effects of refused writes, which get no finding of their own.
+ * Vanished keys are a side effect too: a full Redis evicts keys, and a new replica drops its keys.
+ */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
   ...cacheCasesBlockedByRedis(view),
@@ -33,7 +38,7 @@ export const cacheRefusesWrites = {
     facts({ failures }) {
       const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       return [
-        factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`,
+        redisErrorFact(failures),
         factIfDefined`${joinDistinct(refusing, 'refused')} of ${highestWithUnit(refusing, 'tried', 'write')} of this run were refused`,
       ];
     },
@@ -66,6 +71,7 @@ export const cacheRefusesWrites = {
         'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'in-part': {
+      // The error message names no known cause. The failed probes of Redis may follow any of the listed patterns.
       when: ({ view, failures }) =>
         failures.some((testCase) => dataFieldIs(testCase, 'cause', 'unknown')) &&
         hasRedisFailurePattern(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
@@ -83,13 +89,14 @@ export const cacheLacksReplicas = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck: 'Run `redis-cli INFO replication`: which replica is missing, or lags more than min-replicas-max-lag?',
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['cache-refuses-writes'],
   detect: {
     component: 'redis',
     codes: ['writes-refused'],
     where: (testCase) => dataString(testCase, 'words')?.includes('NOREPLICAS') === true,
     explains: effectsOfRefusedWrites,
-    facts: ({ failures }) => [factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`],
+    facts: ({ failures }) => [redisErrorFact(failures)],
     next: suggestRedisCli('INFO replication'),
   },
 } as const satisfies FindingDefinition;
@@ -113,9 +120,13 @@ export const cacheLosesKeys = {
         ...(hasRestarted ? casesOfCheck(view, 'redis-health').filter(failsWith('connection-lost')) : []),
       ];
     },
-    facts: ({ failures }) => [
-      factIfDefined`${highestWithUnit(failures, 'gone', 'key')} vanished within ${highestInSeconds(failures, 'forMs', 1)} s, the first ${highestInSeconds(failures, 'firstAfterMs', 1)} s after it was written`,
-    ],
+    facts({ failures }) {
+      const decimals = 1;
+      const vanishedKeys = highestWithUnit(failures, 'gone', 'key');
+      const watchedSeconds = highestInSeconds(failures, 'forMs', decimals);
+      const firstLossSeconds = highestInSeconds(failures, 'firstAfterMs', decimals);
+      return [factIfDefined`${vanishedKeys} vanished within ${watchedSeconds} s, the first ${firstLossSeconds} s after it was written`];
+    },
     next: suggestRedisCli('INFO commandstats'),
   },
   variants: {

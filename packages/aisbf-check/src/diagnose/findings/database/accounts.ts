@@ -12,12 +12,10 @@ import { suggestDoctor } from '../next-commands.js';
 import { isNodesAccountRejected, nodesAccountProbes, unusedDatabaseDetection } from './unused-database.js';
 
 // Defines the findings for accounts that MySQL or Redis rejects, or that lack a permission.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding: `when` a condition holds, with a `detect` of their own, or as a last step (`refinesWhen`).
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 // The "nodes' account" is the MySQL login that the nodes use. This tool has its own login, in the setting `mysql.url`.
 
-const EVERY_ACCOUNT_CHECK =
+const EVERY_ACCOUNT_ADVICE =
   'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
 
 const usesNodesAccount = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'setting', 'mysql.nodesAccount');
@@ -27,15 +25,18 @@ const isMysqlAccessError = (testCase: JudgedCase): boolean =>
 
 const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCase, 'store-rejected', 'store-tls');
 
-/** True if MySQL rejects this tool's login too, and ran no statement. 2 accounts do not break at once, so the server must have changed. */
-const rejectsEveryAccount = (view: RunView): boolean =>
-  view.cells.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url')) && !isMysqlServing(view);
+/** True if MySQL rejects this tool's login too, and ran no statement. Two accounts rarely break at once, so the server has changed. */
+function rejectsEveryAccount(view: RunView): boolean {
+  const isOwnLoginRejected = view.cells.some((testCase) => isLoginRejected(testCase) && dataFieldIs(testCase, 'setting', 'mysql.url'));
+  return isOwnLoginRejected && !isMysqlServing(view);
+}
 
 const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
   cases.filter((testCase) => isErrorOfEveryNode(view, testCase) || failedWith(testCase, 'usage-not-written'));
 
-/** The test cases whose error messages the facts of `nodes-account-rejected` quote. */
+/** Returns the rejected logins that the finding `nodes-account-rejected` quotes as evidence. */
 function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
+  // Only the variant `since-restart` can match the whole cluster. Its failures are missing rows, and not rejected logins.
   if (suspects.includes(wholeClusterSuspect)) return nodesAccountProbes(view);
   return rejectsEveryAccount(view) ? view.cells.filter(isMysqlAccessError) : failures;
 }
@@ -44,20 +45,24 @@ function quotedRejections({ view, failures, suspects }: Match): readonly JudgedC
 function demandsTls(view: RunView, testCase: JudgedCase): boolean {
   // For a MySQL error, `basis.status` holds the server's error number.
   const hasErrorNumber = testCase.basis?.status !== undefined;
-  const isAcceptedOverTls = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber && view.ctx.cluster.mysql?.tls === undefined;
+  const isTlsErrorWithoutNumber = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber;
+  // If the cluster file declares no TLS, such an error means that the retry with TLS succeeded.
+  const isAcceptedOverTls = isTlsErrorWithoutNumber && view.ctx.cluster.mysql?.tls === undefined;
   return isAcceptedOverTls || storeErrorMatches(testCase, /insecure transport/);
 }
 
 /** The parts of a detection that several variants about the nodes' account share. */
-const rejectedNodesAccount: Explanation = {
+const nodesAccountExplanation: Explanation = {
   suspects: () => [nodesAccountSuspect],
+  // Lists the side effects of the failures. A side effect gets no finding of its own.
   explains: ({ view }) => effectsOfFailedDbLookups(view),
   facts: ({ view, failures }) => [factIfDefined`MySQL said: ${storeMessages(failures)}`, failedLookUpsFact(view)],
   next: suggestDoctor,
+  // The report counts the failures among all test cases of the same checks.
   comparedWith: 'same-checks',
 };
 
-/** Detects that an account of the cluster file cannot use its store for the given reason. */
+/** Detects that MySQL or Redis denies access to an account of the cluster file, with the given class of error. */
 const accessDenied = (errorClass: ErrorClass): Detection => ({
   component: 'setting',
   where: (testCase) => isAccessError(testCase, errorClass),
@@ -91,7 +96,7 @@ export const nodesAccountRejected = {
     component: 'mysql',
     where: (testCase) => isAccessError(testCase) && usesNodesAccount(testCase),
     when: ({ view }) => failedDatabaseLookups(view).length > 0,
-    ...rejectedNodesAccount,
+    ...nodesAccountExplanation,
   },
   values: { tables: listFromFailures('tables') },
   variants: {
@@ -103,7 +108,7 @@ export const nodesAccountRejected = {
         component: 'mysql',
         codes: ['nodes-cannot-write'],
         when: (match) => failedWrites(match).length > 0,
-        ...rejectedNodesAccount,
+        ...nodesAccountExplanation,
         explains: (match) => [...failedWrites(match), ...effectsOfFailedDbLookups(match.view)],
       },
     },
@@ -120,12 +125,12 @@ export const nodesAccountRejected = {
         ];
       },
       title: 'MySQL rejects every account',
-      firstCheck: EVERY_ACCOUNT_CHECK,
+      firstCheck: EVERY_ACCOUNT_ADVICE,
     },
     'every-declared-account': {
       title: 'MySQL rejects every declared account, and the nodes fail too',
-      firstCheck: EVERY_ACCOUNT_CHECK,
-      // This is the same fault, where the cluster file does not declare the account of the nodes.
+      firstCheck: EVERY_ACCOUNT_ADVICE,
+      // This is the fault of `every-account`, for a cluster file that does not declare the nodes' account.
       detect: {
         component: 'mysql',
         where: (testCase, view) => isMysqlAccessError(testCase) && isLoginRejected(testCase) && !isMysqlServing(view),
@@ -133,7 +138,7 @@ export const nodesAccountRejected = {
           userCasesIfNonePassed(view).length > 0 &&
           cases.some((testCase) => isErrorOfEveryNode(view, testCase)) &&
           !cases.some(usesNodesAccount),
-        ...rejectedNodesAccount,
+        ...nodesAccountExplanation,
         suspects: () => [mysqlSuspect],
       },
     },
@@ -147,6 +152,7 @@ export const nodesAccountRejected = {
         explains: (match) => [...match.cases.filter(isNodesOwnError), ...blockedCases(match)],
       },
     },
+    // A variant with `refinesWhen` is applied last, whichever `detect` matched.
     'tls-only': {
       refinesWhen: (match) => quotedRejections(match).some((testCase) => demandsTls(match.view, testCase)),
       title: 'MySQL requires TLS, and the nodes connect without it',
@@ -232,12 +238,12 @@ export const storePermissionDenied = {
   variants: {
     redis: { when: isAboutRedis, layer: 'cache' },
     'unused-account': {
-      // The writes of the nodes arrive, so they use another account than the cluster file declares.
+      // The declared account cannot write, but the writes of the nodes arrive. So the nodes use another account.
       detect: {
         component: 'mysql',
         codes: ['nodes-cannot-write'],
         when: (match) => failedWrites(match).length === 0,
-        ...rejectedNodesAccount,
+        ...nodesAccountExplanation,
         suspects: () => [settingSuspect('mysql.nodesAccount')],
         facts: ({ view, failures }) => [factIfDefined`MySQL said: ${joinDistinct(failures, 'message')}`, failedLookUpsFact(view)],
       },

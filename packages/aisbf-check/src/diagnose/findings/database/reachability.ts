@@ -22,21 +22,26 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';
 
-// Defines the findings for a MySQL server that the nodes or this machine cannot reach.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding `when` a condition holds, or as a last step (`refinesWhen`). "Here" is the machine of this tool.
+// Defines the findings for a MySQL server that the nodes cannot reach, or that the machine of this tool ("here") cannot reach.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
+/** True if a made-up token got an unexpected status. The field `part` names the step of a check. */
+const mishandlesMadeUpToken = (testCase: JudgedCase): boolean =>
+  failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true;
+
+/** Returns the side effects of an unreachable MySQL, which get no finding of their own. */
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
-  // A login to the dashboard looks the account up among the users first.
+  const isEffectOfRejectedStatement = (testCase: JudgedCase): boolean =>
+    hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase);
+  // A login to the dashboard needs MySQL too, because the node first looks for the account among the users.
   const sessions = casesOfCheck(view, 'dashboard-session');
   return [
     ...cases.filter((testCase) => unresponsiveStoreOf(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
-    ...(rejectsStatements ? cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)) : []),
+    ...(rejectsStatements ? cases.filter(isEffectOfRejectedStatement) : []),
     ...userCasesIfNonePassed(view),
     ...casesDelayedOrBlockedByStore(view),
-    ...cases.filter((testCase) => failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true),
+    ...cases.filter(mishandlesMadeUpToken),
     ...sessions.filter((testCase) => failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase)),
   ];
 }
@@ -47,7 +52,7 @@ const serverSaid =
   ({ failures }: Match): boolean =>
     failures.some((testCase) => storeErrorMatches(testCase, pattern));
 
-/** A node must query its database for the token of a user, and for a made-up token too. */
+/** True for a server error in a test case with a user's token or without an identity. A node looks up even a made-up token in MySQL. */
 const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
   isServerError(testCase) && (isUserCase(view, testCase) || testCase.cell.identity === undefined);
 
@@ -60,16 +65,24 @@ const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
 const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
 
-const isUnserved = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlockedByOtherFailure(testCase);
+const failsOrIsBlocked = (testCase: JudgedCase): boolean => failsOrHangs(testCase) || isBlockedByOtherFailure(testCase);
 
 const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase[] =>
   failures.filter((testCase) => isOfCheck(testCase, 'identities'));
 
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
+/** Returns a shell command that repeats the first failed request with a user's token. */
 function resendTokenProbe({ view, failures }: Match): string | undefined {
   const { node, identity } = userTokenProbes(view, failures)[0]?.cell ?? {};
   return node === undefined || identity === undefined ? undefined : identityProbeCommand(view, node, identity);
+}
+
+/** Returns a line of evidence on whether the nodes serve users while MySQL is unreachable from here. */
+function userRequestsFact(view: RunView): string | undefined {
+  if (userCasesIfNonePassed(view).length > 0) return 'requests of users fail on the nodes as well';
+  const servesUsers = userTokenProbes(view, view.cells).some(isPassedCase);
+  return factIf(servesUsers, 'nodes still serve users: the link from here to MySQL may be the cause');
 }
 
 const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
@@ -91,17 +104,13 @@ export const databaseUnreachable = {
   firstCheck: "Check whether MySQL runs and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'mysql',
-    // A failed statement counts too: a Galera server that lost its cluster, or a proxy without servers, connects but refuses statements.
+    // A failed statement counts too, because a server can accept connections and refuse every statement.
+    // Examples are a Galera server that has lost its cluster, and a proxy without servers.
     where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
     explains: effectsOfUnreachableDatabase,
     facts: ({ view, failures }) => [
       factIfDefined`probes of MySQL failed: ${storeErrors(failures)}`,
-      userCasesIfNonePassed(view).length > 0
-        ? 'requests of users fail on the nodes as well'
-        : factIf(
-            userTokenProbes(view, view.cells).some(isPassedCase),
-            'nodes still serve users: the link from here to MySQL may be the cause',
-          ),
+      userRequestsFact(view),
       factIf(casesDelayedByStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
     ],
     next: suggestDoctor,
@@ -131,6 +140,7 @@ export const databaseUnreachable = {
       title: 'The shared MySQL refuses statements',
       firstCheck: 'Look for the quoted error in the log of MySQL, or of the proxy in front of it.',
     },
+    // A variant with `refinesWhen` is applied last, after the variants with `when`.
     galera: {
       refinesWhen: serverSaid(/WSREP/),
       firstCheck: "Run `SHOW STATUS LIKE 'wsrep%'` on this Galera node: is it ready, and part of the primary component?",
@@ -168,10 +178,10 @@ export const nodeCannotReachDatabase = {
       failsEveryTokenLookUp(match) &&
       userTokenProbes(match.view, match.view.cells).some(isPassedCase) &&
       !match.view.cells.some(isUnreachableFromHere) &&
-      // The health check and the root need no database.
+      // The health endpoint and GET / need no database. If they fail too, the database is not the cause.
       !match.cases.some((testCase) => isOfCheck(testCase, 'node-health') && failedWith(testCase, 'unexpected-status')),
     explains: (match) => [
-      ...match.cases.filter(isUnserved),
+      ...match.cases.filter(failsOrIsBlocked),
       ...casesWithoutPeerNodes(match.view),
       ...affectedBalancerChats(match, failsOrHangs),
       ...affectedBalancerReads(match),
@@ -208,12 +218,13 @@ export const noNodeReachesDatabase = {
       const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cells.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
+    // All nodes share one finding.
     combine: true,
     suspects: () => [mysqlSuspect],
     explains: (match) => [
-      ...match.cases.filter(isUnserved),
+      ...match.cases.filter(failsOrIsBlocked),
       ...casesWithoutPeerNodes(match.view),
-      ...match.view.cells.filter((testCase) => (!hasNode(testCase) && isUnserved(testCase)) || failedWith(testCase, 'login-failed')),
+      ...match.view.cells.filter((testCase) => (!hasNode(testCase) && failsOrIsBlocked(testCase)) || failedWith(testCase, 'login-failed')),
       ...affectedBalancerReads(match),
       ...affectedCacheReads(match),
     ],
@@ -228,12 +239,14 @@ export const noNodeReachesDatabase = {
       ];
     },
     next: resendTokenProbe,
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { node: ({ nodes }) => nodes[0] },
   variants: {
     'account-unknown': {
-      // Without the nodes' account, the run cannot tell an unreachable server from a rejected login, so the account is a second suspect.
+      // Without the nodes' account, the run cannot tell an unreachable server from a rejected login.
+      // So the account is a rival suspect, and `aliased` says that both suspects fit the failures.
       when: ({ view }) => !declaresNodesAccount(view),
       attribution: 'aliased',
       rivals: () => [[nodesAccountSuspect]],

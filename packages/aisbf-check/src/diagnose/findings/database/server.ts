@@ -23,18 +23,16 @@ import { areAllAmongFailures, someFailureHasCode, someFailureHasData } from '../
 import { suggestSql } from '../next-commands.js';
 
 // Defines the findings for a MySQL server that is slow, locked, read-only or out of connections.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding, either `when` a condition holds or with a `detect` of their own.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
-const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
+const isDatabaseStateCase = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
 
 /** True if the test case checks that one node uses the shared database. */
-const isNodeDatabaseProof = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
+const isSharedDatabaseCaseOfNode = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
 
-const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseState(testCase) && dataFlag(testCase, 'readOnly');
+const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseStateCase(testCase) && dataFlag(testCase, 'readOnly');
 
-/** True if only one account hit its own limit (errors 1226 and 1203), and the server's counter shows no refused connections. */
+/** True if an account reached its own connection limit (errors 1226 and 1203), while the server itself refused no connection. */
 const isLimitOfAccount = ({ failures }: Match): boolean =>
   failures.every(
     (testCase) => storeErrorMatches(testCase, /has exceeded the|'max_user_connections'/) && dataNumber(testCase, 'refused') === 0,
@@ -42,21 +40,21 @@ const isLimitOfAccount = ({ failures }: Match): boolean =>
 
 const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => factIfDefined`MySQL said: ${joinDistinct(failures, 'message')}`;
 
-/** Returns a line of evidence about late database lookups. The line names nodes, so it reports none unless a late request has a known node. */
+/** Returns a line of evidence about late database lookups. The line names nodes, so the lookups count only if one of them has a node. */
 function lateLookUpsFact(view: RunView): string {
   const late = failedDatabaseLookups(view).filter(isSlowOrTimedOut);
   return failedLookUpsFact(view, late.some(hasNode) ? late : []);
 }
 
+/** Returns the side effects of a slow MySQL, which get no finding of their own. */
 function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
   const { view, cases } = match;
-  // A node writes the usage of every chat to its database, so any request can be late. Errors have another cause.
-  const late = cases.filter(isSlowOrTimedOut);
-  return [
-    ...late,
-    ...(late.length > 0 ? blockedCases(match) : []),
-    ...(cases.some((testCase) => dataFlag(testCase, 'stalls')) ? casesOfCheck(view, 'node-health').filter(failsWith('pauses')) : []),
-  ];
+  // A node writes the usage of every chat to its database, so any request can be late. A slow database explains no errors, though.
+  const lateCases = cases.filter(isSlowOrTimedOut);
+  const blocked = lateCases.length > 0 ? blockedCases(match) : [];
+  const databaseStalls = cases.some((testCase) => dataFlag(testCase, 'stalls'));
+  const pausesOfNodes = databaseStalls ? casesOfCheck(view, 'node-health').filter(failsWith('pauses')) : [];
+  return [...lateCases, ...blocked, ...pausesOfNodes];
 }
 
 export const databaseConnectionLimit = {
@@ -71,7 +69,7 @@ export const databaseConnectionLimit = {
   detect: {
     component: 'mysql',
     codes: ['connection-limit'],
-    where: isDatabaseState,
+    where: isDatabaseStateCase,
     explains: ({ view, cases }) => [
       ...cases.filter((testCase) => hasErrorClass(testCase, 'store-connection-limit')),
       ...effectsOfFailedDbLookups(view),
@@ -80,6 +78,7 @@ export const databaseConnectionLimit = {
       const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       const limited = failures.filter((testCase) => dataNumber(testCase, 'maxConnections') > 0);
       return [
+        // A `factIfDefined` line is undefined if one of its values is missing. The fallback omits the setting.
         factIfDefined`${mysqlSaid(failures)} (to ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
         factIfDefined`by its own count it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
         factIfDefined`${joinDistinct(limited, 'openConnections')} connections were open at the end, of ${joinDistinct(limited, 'maxConnections')}`,
@@ -87,6 +86,7 @@ export const databaseConnectionLimit = {
       ];
     },
     next: suggestSql('SELECT user, host, command, time FROM information_schema.processlist ORDER BY user, host'),
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { setting: listFromFailures('setting') },
@@ -126,6 +126,7 @@ export const databaseInterruptsNodes = {
   fix: 'infrastructure',
   firstCheck:
     "Find who sends KILL: a watchdog such as pt-kill, an event (`SHOW EVENTS`), a proxy. Watch `SHOW GLOBAL STATUS LIKE 'Com_kill'`.",
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['database-unreachable', 'no-node-reaches-database'],
   detect: {
     component: 'mysql',
@@ -167,9 +168,9 @@ export const databaseReadOnly = {
   detect: {
     component: 'mysql',
     codes: ['read-only'],
-    where: isDatabaseState,
+    where: isDatabaseStateCase,
     explains: ({ view, cases }) => [
-      ...cases.filter((testCase) => isNodeDatabaseProof(testCase) || hasErrorClass(testCase, 'store-read-only')),
+      ...cases.filter((testCase) => isSharedDatabaseCaseOfNode(testCase) || hasErrorClass(testCase, 'store-read-only')),
       ...effectsOfFailedDbLookups(view),
     ],
     facts: ({ view, failures }) => [mysqlSaid(failures), failedLookUpsFact(view)],
@@ -178,7 +179,8 @@ export const databaseReadOnly = {
   },
   variants: {
     replica: {
-      // The test that sends a chat (`spends`) found its usage row. A row that arrives in a read-only server must have been replicated.
+      // `rung: 'spends'` marks the test case that sends a chat and looks for its usage row.
+      // If that row arrives in a read-only server, the server must be a replica.
       when: ({ view }) =>
         casesOfCheck(view, 'shared-database').some((testCase) => dataFieldIs(testCase, 'rung', 'spends') && isPassedCase(testCase)),
       suspects: ({ failures }) => [settingSuspect(joinDistinct(failures, 'setting') ?? '')],
@@ -193,12 +195,12 @@ export const databaseReadOnly = {
       firstCheck: 'Write the address of the primary, to which the nodes write, into {suspect}.',
     },
     'by-its-variables': {
-      // The server's variables say that it is read-only, and no usage row arrives. Either the nodes cannot write, or `mysql.url` names a
-      // lagging replica, which is therefore a second suspect (rival).
+      // The server's variables say that it is read-only, and no usage row arrives.
+      // Either the nodes cannot write, or `mysql.url` names a lagging replica. `aliased` says that both suspects fit the failures.
       detect: {
         component: 'mysql',
         codes: ['usage-not-written'],
-        when: (match) => match.cases.some(isReadOnlyServer) && areAllAmongFailures(match, match.cases.filter(isNodeDatabaseProof)),
+        when: (match) => match.cases.some(isReadOnlyServer) && areAllAmongFailures(match, match.cases.filter(isSharedDatabaseCaseOfNode)),
         attribution: 'aliased',
         rivals: () => [[settingSuspect('mysql.url')]],
         explains: ({ view, cases }) => [...cases.filter(isReadOnlyServer), ...effectsOfFailedDbLookups(view)],
@@ -223,7 +225,7 @@ export const databaseSlow = {
   detect: {
     component: 'mysql',
     codes: ['slow'],
-    where: isDatabaseState,
+    where: isDatabaseStateCase,
     explains: effectsOfSlowDatabase,
     facts: ({ view, failures }) => [
       factIfDefined`SELECT 1 takes ${joinDistinct(failures, 'statementMs')} ms (median), a new connection at least ${joinDistinct(failures, 'connectMs')} ms`,
@@ -236,11 +238,15 @@ export const databaseSlow = {
   variants: {
     stalls: {
       when: someFailureHasData('stalls', true),
-      facts: ({ view, failures }) => [
-        factIfDefined`${joinDistinct(failures, 'late')} of ${highestWithUnit(failures, 'of', 'equal statement')} were late, by up to ${joinDistinct(failures, 'ms')} ms`,
-        factIfDefined`nodes were late ${highestWithUnit(failures, 'lateNodes', 'time')} then, for requests that need the database only`,
-        lateLookUpsFact(view),
-      ],
+      facts({ view, failures }) {
+        const lateStatements = joinDistinct(failures, 'late');
+        const allStatements = highestWithUnit(failures, 'of', 'equal statement');
+        return [
+          factIfDefined`${lateStatements} of ${allStatements} were late, by up to ${joinDistinct(failures, 'ms')} ms`,
+          factIfDefined`nodes were late ${highestWithUnit(failures, 'lateNodes', 'time')} then, for requests that need the database only`,
+          lateLookUpsFact(view),
+        ];
+      },
       title: 'The shared MySQL stalls intermittently (up to {ms} ms)',
       firstCheck:
         "Run SHOW FULL PROCESSLIST several times in a row: which session is there each time that others wait? Then look for pauses of the server's disk and processor.",
@@ -270,12 +276,11 @@ export const databaseTableLocked = {
       ...cases.filter((testCase) => hasErrorClass(testCase, 'store-locked')),
       ...effectsOfFailedDbLookups(view),
     ],
-    facts: ({ view, failures }) => [
-      mysqlSaid(failures),
-      joinDistinct(failures.filter(failsWith('lock-released')), ({ verdict }) => verdict.reason) ??
-        'other statements get a response from here',
-      failedLookUpsFact(view),
-    ],
+    facts({ view, failures }) {
+      const releasedLocks = failures.filter(failsWith('lock-released'));
+      const releasedLocksFact = joinDistinct(releasedLocks, ({ verdict }) => verdict.reason);
+      return [mysqlSaid(failures), releasedLocksFact ?? 'other statements get a response from here', failedLookUpsFact(view)];
+    },
     next: suggestSql('SHOW FULL PROCESSLIST'),
     comparedWith: 'same-checks',
   },

@@ -27,10 +27,7 @@ import {
 } from './unused-database.js';
 
 // Defines the findings for nodes that do not use the shared MySQL database.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding in special cases. `rivals` are other suspects that would cause the same failures, and the
-// attributions `aliased` and `ambiguous` say that the run cannot tell them apart.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
 /** The command that shows which server and schema a connection reaches. The second argument says which credentials to use. */
 const identifyServer = suggestSql(
@@ -38,6 +35,7 @@ const identifyServer = suggestSql(
   "mysql.url, then with those of the node's aisbf.json",
 );
 
+/** True if the nodes' MySQL account sees several AISBF schemas. That fault has a finding of its own. */
 const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
 
 /** True if the node knows tokens that existed before the run, as a node on a copy of the database does. */
@@ -62,6 +60,7 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
   ];
 }
 
+/** Returns the side effects of a node's use of another database. A side effect gets no finding of its own. */
 const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
   ...affectedBalancerChats(match, (chat) => isUserTokenUnknown(match.view, chat)),
@@ -85,6 +84,7 @@ export const nodeOnAnotherDatabase = {
     component: 'node',
     where: missesSharedRow,
     when: ({ view }) => !seesSeveralSchemas(view),
+    // The finding applies only if some nodes are unaffected. Only nodes that can show their database are compared.
     onNodes: 'some',
     comparable: canShowDatabase,
     explains: effectsOfOtherDatabase,
@@ -98,9 +98,10 @@ export const nodeOnAnotherDatabase = {
       firstCheck:
         "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
     },
+    // With only one node, the whole cluster is a rival suspect. `aliased` says that the run cannot tell the two apart.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
     'by-tokens': {
-      // A token is a row of the database, so a node that lacks one which the others have must read another database.
+      // A token is a row of the database. If one node lacks a token that the other nodes have, that node reads another database.
       detect: {
         component: 'node',
         where: (testCase, view) =>
@@ -163,14 +164,16 @@ export const noNodeUsesTheDatabase = {
         "Compare the address of the database in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` of the cluster file.",
     },
     'account-unknown': {
-      // Only the nodes' own account shows whether a second schema is the cause.
-      when: (match) =>
-        !nodesAccountProbes(match.view).some(isPassedCase) &&
-        !match.view.ctx.contract.quirks.has('mysql-unusable') &&
-        !isShownOnlyByTokens(match),
+      // The nodes' account is a rival suspect, because it may see a second schema. Only a login with that account can rule this out.
+      when(match) {
+        if (nodesAccountProbes(match.view).some(isPassedCase)) return false;
+        const releaseCannotOpenMysql = match.view.ctx.contract.quirks.has('mysql-unusable');
+        return !releaseCannotOpenMysql && !isShownOnlyByTokens(match);
+      },
       attribution: 'aliased',
       rivals: () => [[nodesAccountSuspect]],
     },
+    // Rejected tokens alone do not prove the cause.
     'by-tokens': { when: isShownOnlyByTokens, attribution: 'ambiguous' },
   },
 } as const satisfies FindingDefinition;

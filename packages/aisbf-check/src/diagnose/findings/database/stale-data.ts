@@ -10,29 +10,30 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 
 // Defines the findings for nodes that serve outdated data after a change in the database.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `comparable` says which nodes count when deciding whether every node is affected.
+// A finding's `detect` selects the failed test cases that show the problem, and its `facts` are the lines of evidence.
 
-const isRevocation = (testCase: JudgedCase): boolean =>
+const isAboutRevokedToken = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'revocation') && dataFieldIs(testCase, 'change', 'switched-off', 'deleted');
 
 /** Returns a line of evidence that a node did not show a change to a token or a rotation (a group of providers) in time. */
-const lateChange = (testCase: JudgedCase, subject: 'token' | 'rotation'): string | undefined =>
-  factIfDefined`${testCase.cell.node} did not show within ${highestInSeconds(testCase, 'withinMs')} s that a ${subject} was ${dataString(testCase, 'change')?.replaceAll('-', ' ')}`;
+function lateChangeFact(testCase: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
+  const seconds = highestInSeconds(testCase, 'withinMs');
+  const change = dataString(testCase, 'change')?.replaceAll('-', ' ');
+  return factIfDefined`${testCase.cell.node} did not show within ${seconds} s that a ${changedItem} was ${change}`;
+}
+
+/** True if a node reported a change as made, but the change did not reach the database. */
+const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
+
+const unstoredChangeFact = (testCase: JudgedCase): string | undefined =>
+  factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, and the declared database does not show it`;
 
 function lateChangeFacts({ failures }: Match): readonly (string | undefined)[] {
-  const [tokens, rotations] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
-  const isNotStored = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'stored', false);
+  const [tokenFailures, rotationFailures] = partition(failures, (testCase) => isOfCheck(testCase, 'revocation'));
   return [
-    ...tokens.map((testCase) => lateChange(testCase, 'token')),
-    ...rotations.filter((testCase) => !isNotStored(testCase)).map((testCase) => lateChange(testCase, 'rotation')),
-    ...failures
-      .filter(isNotStored)
-      .map(
-        (testCase) =>
-          factIfDefined`${testCase.cell.node} reported a rotation as ${dataString(testCase, 'change')}, and the declared database does not show it`,
-      ),
+    ...tokenFailures.map((testCase) => lateChangeFact(testCase, 'token')),
+    ...rotationFailures.filter((testCase) => !isNotStored(testCase)).map((testCase) => lateChangeFact(testCase, 'rotation')),
+    ...failures.filter(isNotStored).map(unstoredChangeFact),
   ];
 }
 
@@ -48,12 +49,15 @@ function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
   return isUnknownUserRoute(testCase) && isChat(testCase) && passesOnSomeNode(view, testCase);
 }
 
+/** Returns the side effects of outdated user configuration, which get no finding of their own. */
 function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
   const { failures, cases, isOnEveryNode } = match;
   const identities = new Set(failures.map(({ cell }) => cell.identity));
-  const ofSameUsers = cases.filter(({ cell }) => identities.has(cell.identity));
+  const casesOfAffectedUsers = cases.filter(({ cell }) => identities.has(cell.identity));
   return [
-    ...(failures.some(isChat) ? ofSameUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlockedByOtherFailure(testCase)) : []),
+    ...(failures.some(isChat)
+      ? casesOfAffectedUsers.filter((testCase) => isUnknownUserRoute(testCase) || isBlockedByOtherFailure(testCase))
+      : []),
     ...affectedBalancerChats(match, isUnknownUserRoute),
     ...(isOnEveryNode ? [] : affectedBalancerReads(match)),
   ];
@@ -76,10 +80,11 @@ export const nodeKeepsRevokedTokens = {
   detect: {
     component: 'node',
     codes: ['change-not-seen'],
-    where: (testCase, view) => isRevocation(testCase) && !isOnOtherDatabase(view, testCase),
+    where: (testCase, view) => isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
+    // Only nodes that check tokens count for the title "Every node ...".
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
     facts: ({ failures }) => [
-      ...failures.map((testCase) => lateChange(testCase, 'token')),
+      ...failures.map((testCase) => lateChangeFact(testCase, 'token')),
       'a new token was accepted in time, so it does read this database',
     ],
   },
@@ -100,8 +105,9 @@ export const nodeShowsChangesLate = {
   detect: {
     component: 'node',
     codes: ['change-not-seen'],
+    // The check `revocation` also tests that a new token is accepted in time. Revoked tokens have their own finding, above.
     where: (testCase, view) =>
-      isOfCheck(testCase, 'config-convergence', 'revocation') && !isRevocation(testCase) && !isOnOtherDatabase(view, testCase),
+      isOfCheck(testCase, 'config-convergence', 'revocation') && !isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
     facts: lateChangeFacts,
   },

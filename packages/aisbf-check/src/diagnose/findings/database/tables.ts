@@ -15,16 +15,16 @@ import { faultyNode } from '../match-queries.js';
 import { suggestSql } from '../next-commands.js';
 
 // Defines the findings for MySQL tables that are unusable, lose rows or have the wrong schema.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
 /** Matches the shell comment at the end of a suggested command. */
 const TRAILING_COMMENT = /; # .*$/;
 
-/** Returns a command that reads the newest usage row before and after a chat. It repeats a chat of a user that succeeded in this run. */
+/** Returns a shell command that prints the newest usage row, sends a chat, and prints the newest row again. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
   const blamedNode = joinDistinct(failures, 'faultyNode');
   const node = blamedNode ?? probedNodesOf(view)[0] ?? '';
+  // The command repeats a user's chat that succeeded in this run.
   const chat = exchangesWith(view, node).find(({ request, http }) => {
     const isCompletedChat = request.chat !== undefined && http.status === 200;
     return isCompletedChat && request.bearer.kind === 'identity' && isUser(view, request.bearer.id);
@@ -48,6 +48,7 @@ export const databaseTableUnusable = {
     component: 'mysql',
     codes: ['table-unreadable'],
     when: ({ view }) => !isMysqlIntermittent(view),
+    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...match.cases.filter((testCase) => isNodesOwnError(testCase) || failedWith(testCase, 'query-failed')),
       ...blockedCases(match),
@@ -71,6 +72,7 @@ export const databaseTableUnusable = {
       detect: {
         component: 'mysql',
         codes: ['usage-lost'],
+        // If the result blames one node, the next finding applies instead.
         where: (testCase) => !hasDataField(testCase, 'faultyNode'),
         next: watchUsageRows,
       },
@@ -127,7 +129,8 @@ export const schemaBehind = {
       ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
       ...userCasesIfNonePassed(view),
     ],
-    // A `factIfDefined` template is undefined if one of its values is, so the text after `??` is the fallback.
+    // A `factIfDefined` line is undefined if one of its values is missing.
+    // The fallback names the contract, which is this tool's description of an AISBF release.
     facts: ({ failures }) => [
       factIfDefined`missing: ${joinDistinct(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed',
     ],
@@ -147,7 +150,7 @@ export const schemaVisibleTwice = {
     component: 'mysql',
     codes: ['schema-visible-twice'],
     suspects: () => [nodesAccountSuspect],
-    // A node that has restarted since then has lost MySQL. The failures that follow from that loss belong to this finding.
+    // A node loses MySQL if it starts while its account sees several schemas. The failures of such a node are side effects.
     explains({ view, cases }) {
       const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
       if (onOtherDatabase.length === 0) return [];

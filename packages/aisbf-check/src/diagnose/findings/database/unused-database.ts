@@ -5,7 +5,7 @@ import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } 
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
-// Helpers for the finding definitions about nodes that do not use the declared database. `view.cells` holds all test cases of the run.
+// Helpers for the findings about nodes that do not use the database of the cluster file.
 
 /** True if the node does not see a row or token of the shared database, or does not write its usage rows there. */
 export const missesSharedRow = (testCase: JudgedCase): boolean =>
@@ -18,7 +18,7 @@ export function canShowDatabase(testCase: JudgedCase, view: RunView): boolean {
   return isOnTokenCheckingNode(view, testCase) && wasRun;
 }
 
-/** The name of the step (`part`) of the shared-database check that logs in with the nodes' MySQL account and lists the visible schemas. */
+/** This step of the shared-database check logs in with the nodes' MySQL account, and lists the visible schemas. */
 const VISIBLE_SCHEMAS_PART = 'visible';
 
 /** Returns the test cases that log in to MySQL with the account of the nodes. */
@@ -30,14 +30,16 @@ export const isNodesAccountRejected = (view: RunView): boolean => nodesAccountPr
 /** Detects that no node uses the declared database. */
 export const unusedDatabaseDetection: Detection = {
   component: 'node',
-  // Selects missing rows, and the test cases in which a node rejects every user as unknown.
+  // Selects the test cases with a missing row. If the nodes reject every user as unknown, the rejected requests are selected too.
   where: (testCase, view) => missesSharedRow(testCase) || probesIfAllUsersUnknown(view).has(testCase),
+  // Every node must have such failures. Only nodes that can show their database count.
   onNodes: 'all',
   comparable: canShowDatabase,
-  // Lists the effects, which get no finding of their own. If nodes reject users, the requests through the balancer fail too.
+  // Lists the side effects, which get no finding of their own. If nodes reject users, the requests through the balancer fail too.
   explains({ view }) {
-    const rejectsUsers = view.cells.some((testCase) => isUserTokenUnknown(view, testCase));
-    return view.cells.filter(
+    const allTestCases = view.cells;
+    const rejectsUsers = allTestCases.some((testCase) => isUserTokenUnknown(view, testCase));
+    return allTestCases.filter(
       (testCase) => isEffectOfOtherDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')),
     );
   },

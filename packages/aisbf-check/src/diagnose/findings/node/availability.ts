@@ -25,9 +25,8 @@ import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServed
 import { someFailureHasData } from '../match-queries.js';
 
 // Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `view.cells` holds all test cases of the run. `joinDistinct` lists the values of a named field in the data of the test results.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
+// A finding without `detect` is detected by code elsewhere.
 
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
@@ -45,13 +44,16 @@ const outagesIn = memoizePerObject((view: RunView) => view.cells.filter((testCas
 
 /** True if the nodes went down at different times. */
 function goDownInTurn(view: RunView): boolean {
-  // An outage counts as beginning when the first request of its test case ended.
+  // The end of a test case's first request serves as the start of the outage.
   const outageStartsMs = outagesIn(view).map((testCase) => requestEndTimesOf(view, testCase)[0]);
   return areStaggered(outageStartsMs.filter((startMs) => startMs !== undefined));
 }
 
 /** True if there are at least 2 nodes, and all of them went down together. */
-const isCommonOutage = (view: RunView): boolean => outagesIn(view).length >= Math.max(2, probedNodesOf(view).length) && !goDownInTurn(view);
+function isCommonOutage(view: RunView): boolean {
+  const affectsAllNodes = outagesIn(view).length >= Math.max(2, probedNodesOf(view).length);
+  return affectsAllNodes && !goDownInTurn(view);
+}
 
 /** True if each node went down once, one after the other, and at most 1 node is still down. */
 function isRollingUpdate({ view, failures }: Match): boolean {
@@ -62,6 +64,7 @@ function isRollingUpdate({ view, failures }: Match): boolean {
 
 const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => dataNumber(testCase, 'outages') <= 1);
 
+/** Returns the side effects of the outages, which get no finding of their own. */
 function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
@@ -83,6 +86,7 @@ export const nodeUnreachable = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck: "From the balancer's machine, check whether the process of {suspect} runs and listens at the declared address.",
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   variants: {
     'no-address': { firstCheck: "Look up the host name of {suspect} on this machine and on the balancer's: it has no address here." },
@@ -96,10 +100,12 @@ export const nodeUnreachable = {
       firstCheck:
         'Compare how the balancer connects to {suspect} with its declared address: port, firewall, and what its listener expects (PROXY protocol, TLS).',
     },
+    // Every connection was closed or reset.
     'hangs-up': {
       firstCheck:
         'Find what closes the connections to {suspect}: a port forward without a node behind it, a firewall, or a listener that expects PROXY protocol or TLS.',
     },
+    // The balancer's requests are unaffected, so the node may be down or only unreachable from this machine.
     unconfirmed: {
       title: '{suspect} does not respond from here',
       likely: [
@@ -140,11 +146,14 @@ export const nodeComesAndGoes = {
     when: ({ view }) => !isCommonOutage(view),
     explains: effectsOfOutages,
     facts: ({ failures }) =>
-      failures.map(
-        (testCase) =>
-          factIfDefined`${joinDistinct(testCase, 'lost')} of ${joinDistinct(testCase, 'of')} requests to ${testCase.cell.node} got no connection, in ${highestWithUnit(testCase, 'outages', 'period')}`,
-      ),
+      failures.map((testCase) => {
+        const lostRequests = joinDistinct(testCase, 'lost');
+        const allRequests = joinDistinct(testCase, 'of');
+        const periods = highestWithUnit(testCase, 'outages', 'period');
+        return factIfDefined`${lostRequests} of ${allRequests} requests to ${testCase.cell.node} got no connection, in ${periods}`;
+      }),
     next: ({ view, nodes: [node = ''] }) => nodeLoopCommand(view, node),
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { times: ({ failures }) => highestValue(failures, 'outages')?.toString() },
@@ -209,7 +218,7 @@ export const nodeDropsConnections = {
   },
 } as const satisfies FindingDefinition;
 
-/** The suggested command sends this many times the number of concurrent requests at which the node begins to refuse. */
+/** The suggested command overloads the node. If the node begins to refuse at 10 concurrent requests, the command sends 40. */
 const OVERLOAD_FACTOR = 4;
 
 export const nodeRefusesWhenBusy = {
@@ -224,6 +233,7 @@ export const nodeRefusesWhenBusy = {
   detect: {
     component: 'node',
     codes: ['unexpected-status'],
+    // The failures depend on the number of concurrent requests.
     where: (testCase) => dataFieldIs(testCase, 'pattern', 'at-once'),
     explains: (match) => [
       ...[...match.cases, ...casesServedByNodes(match)].filter(

@@ -10,14 +10,13 @@ import { areAllAmongFailures } from '../match-queries.js';
 import { suggestHealthRequest } from '../next-commands.js';
 
 // Defines the findings for nodes with a different configuration, release or clock.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// A finding without `detect` is detected by code elsewhere. A neighbour is another environment that the cluster file declares, such as staging.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
+// A finding without `detect` is detected by code elsewhere.
 
-const NO_MAJORITY_CHECK =
+const NO_MAJORITY_ADVICE =
   'Compare the configuration files of these nodes, or declare the right value (`consistency:` with `expect: equal`).';
 
-const COPY_CONFIGURATION_CHECK =
+const COPY_CONFIGURATION_ADVICE =
   'The dashboard saves global providers, rotations and autoselects only on the node that serves it. Compare providers.json, rotations.json and autoselect.json of {suspects} with those of {owners}, add what is missing, and restart.';
 
 /** Describes a clock skew, such as `5 s behind`. The check measures a lower and an upper bound, and this uses their midpoint. */
@@ -30,9 +29,10 @@ function describeSkew(testCase: JudgedCase): string {
 
 const skewFacts = ({ failures }: Match) =>
   failures.map((testCase) => {
-    // If the clock is that of a store, `part` holds `mysql` or `redis`.
+    // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
     const { node, part: store } = testCase.cell;
-    return factIfDefined`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${joinDistinct(testCase, 'against')}`;
+    const referenceClocks = joinDistinct(testCase, 'against');
+    return factIfDefined`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
 
 /** Returns the test cases that fail because a node belongs to another environment. */
@@ -48,6 +48,7 @@ function rejectedIdentitiesFact({ cases }: Match): string | undefined {
   return factIfDefined`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
 }
 
+/** A neighbour is another environment, such as staging. It can be compared only if the cluster file gives it a `probe`. */
 function unprobedNeighboursFact({ view }: Match): string | undefined {
   const names = view.ctx.cluster.neighbours.filter(({ probe }) => probe === undefined).map(({ name }) => name);
   return factIf(names.length > 0, `${names.join(', ')} could not be compared: add neighbours[].probe`);
@@ -73,13 +74,14 @@ export const nodeConfigDiffers = {
   fix: 'infrastructure',
   firstCheck: "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart after the change.",
   variants: {
-    'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_CHECK },
+    'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_ADVICE },
+    // An {item} is a provider, rotation or autoselect. The {owners} are the nodes that have the item.
     'lacks-item': {
       title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
-      firstCheck: COPY_CONFIGURATION_CHECK,
+      firstCheck: COPY_CONFIGURATION_ADVICE,
     },
-    'one-has-item': { title: 'Only {owners} has {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_CHECK },
-    'few-have-item': { title: 'Only {owners} have {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_CHECK },
+    'one-has-item': { title: 'Only {owners} has {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_ADVICE },
+    'few-have-item': { title: 'Only {owners} have {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_ADVICE },
   },
 } as const satisfies FindingDefinition;
 
@@ -95,7 +97,7 @@ export const nodeOtherVersion = {
   fix: 'infrastructure',
   firstCheck: 'Install the version of the other nodes on {suspect}, and restart.',
   variants: {
-    'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_CHECK },
+    'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_ADVICE },
   },
 } as const satisfies FindingDefinition;
 
@@ -182,8 +184,9 @@ export const clockSkew = {
   detect: {
     component: 'node-or-store',
     codes: ['clock-skewed'],
-    // `tie` means that no majority of the clocks shows which one is wrong. The variant `tie` handles that case.
+    // The flag `tie` is set if the clocks disagree without a majority. The variant `tie` handles that case.
     where: (testCase) => !dataFlag(testCase, 'tie'),
+    // Each wrong clock gets its own finding.
     combine: false,
     facts: skewFacts,
     next: suggestHealthRequest,
@@ -239,5 +242,6 @@ export const releaseTooOld = {
   symptom: null,
   fix: 'harness',
   firstCheck: 'Update AISBF to have everything tested: aisbf-check supports {oldest} to {newest}.',
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['schema-behind'],
 } as const satisfies FindingDefinition;

@@ -24,9 +24,7 @@ import { areAllAmongFailures } from '../match-queries.js';
 import { suggestHealthRequest } from '../next-commands.js';
 
 // Defines the findings for nodes, or proxies in front of them, that return errors or wrong responses.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `testCase.cell` says what was tested (check, node, route). `errorsInTheirWords` quotes the error messages of the failed responses.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
 /** True for the main test case of the health check. The additional test cases of that check have a name in `part`. */
 const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'node-health') && testCase.cell.part === undefined;
@@ -42,13 +40,15 @@ function isProxyError(view: RunView, testCase: JudgedCase): boolean {
 const failsEveryChat = (view: RunView, node = ''): boolean =>
   nodesFailingEveryChat(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(isFailedCase));
 
-/** A node that never responds correctly can still pass up to 1 test case for this many failures. */
+/** A completely broken node can still pass a few test cases by accident: at most 1 for every 10 failures. */
 const FAILURES_PER_ACCIDENTAL_PASS = 10;
 
 /** True if the node passes more test cases than it could by accident. */
 function isPartlyWorking({ cases }: Match): boolean {
-  const responses = cases.filter(showsWhetherNodeResponds);
-  return FAILURES_PER_ACCIDENTAL_PASS * responses.filter(isPassedCase).length > responses.filter(isFailedCase).length;
+  const relevantCases = cases.filter(showsWhetherNodeResponds);
+  const passCount = relevantCases.filter(isPassedCase).length;
+  const failureCount = relevantCases.filter(isFailedCase).length;
+  return passCount * FAILURES_PER_ACCIDENTAL_PASS > failureCount;
 }
 
 /** Returns the paths of the failed requests, without their query strings. */
@@ -65,14 +65,15 @@ export const nodeUnhealthy = {
   firstCheck: 'Read the whole response of {suspect} to its health check, and its log at that moment.',
   detect: {
     component: 'node',
+    // The code `garbage` means a malformed response.
     codes: ['garbage', 'unexpected-status', 'internal-error', 'gateway-error', 'unexpected-content', 'too-slow'],
     where: isHealthProbe,
     when: ({ view, failures }) =>
       failures.some((testCase) => {
         const isSpecificToNode = passesOnSomeNode(view, testCase) || hasOneNode(view);
-        // An open node is one that accepts callers without a valid token.
         return isSpecificToNode && !isOnNodeWithoutAuth(view, testCase) && !isProxyError(view, testCase);
       }),
+    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...failuresOfNodes(match),
       ...chatsFailingWithNodes(match),
@@ -82,6 +83,7 @@ export const nodeUnhealthy = {
     facts({ view, cases }) {
       const failing = cases.filter(isFailedCase);
       return [
+        // The contract is this tool's description of the API of an AISBF release.
         factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
         ...errorResponseFacts(view, failing),
       ];
@@ -92,6 +94,7 @@ export const nodeUnhealthy = {
     partly: {
       when: isPartlyWorking,
       next: ({ view, nodes: [node = ''] }) => healthLoopCommand(view, node),
+      // The report counts the failures among all test cases of the same checks.
       comparedWith: 'same-checks',
       title: '{suspect} returns malformed responses to some requests',
       firstCheck:
@@ -130,7 +133,8 @@ export const nodeCompletionsFail = {
   variants: {
     'one-provider': {
       when: ({ failures }) => distinctValues(failures, providerOf).length === 1,
-      // With only one provider, the run cannot distinguish a broken node from a broken link between that node and the provider.
+      // With only one provider, the run cannot tell a broken node from a broken link to that provider.
+      // So the link is a rival suspect, and `aliased` says that both suspects fit the failures.
       attribution: 'aliased',
       rivals: ({ failures, suspects }) => [[...suspects, ...distinctValues(failures, providerOf).map(providerSuspect)]],
     },
@@ -188,7 +192,7 @@ export const nodeMisdeliversResponses = {
     // One of several concurrent requests got the response that belongs to another one.
     codes: ['anothers-answer'],
     where: ({ cell }) => cell.part === 'concurrent',
-    // Such a node may write the response to another request into the shared cache, and may return one from there.
+    // Such a node may also store a wrong response in the shared cache, or return a wrong response from the cache.
     explains: (match) => [...affectedCacheReads(match), ...match.cases.filter(isCacheRead).filter(isFailedCase)],
     facts: ({ failures }) =>
       failures.map((testCase) => {

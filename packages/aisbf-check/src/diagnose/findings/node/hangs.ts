@@ -28,6 +28,7 @@ export const nodeRequestsHang = {
   fix: 'infrastructure',
   firstCheck:
     "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
@@ -39,6 +40,7 @@ export const nodeRequestsHang = {
       const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
       return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
     },
+    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...blockedCases(match),
       ...affectedBalancerChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
@@ -58,6 +60,7 @@ export const nodeRequestsHang = {
   variants: {
     'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang over every provider' },
     stopped: {
+      // The node responded at first and then never again. Even the checks of tokens time out, although they call no provider.
       when: ({ view, failures }) =>
         failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
         failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),

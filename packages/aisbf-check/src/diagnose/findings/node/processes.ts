@@ -28,9 +28,7 @@ import { someFailureHasData } from '../match-queries.js';
 import { suggestDoctor } from '../next-commands.js';
 
 // Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `view.cells` holds all test cases of the run. `joinDistinct` lists the values of a named field in the data of the test results.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
 const MAX_PROCESS_FACTS = 5;
 
@@ -39,13 +37,15 @@ const processFacts = ({ failures }: Match): readonly string[] => firstDistinctLi
 /** True if some identical requests get server errors. The field `differsIn` says how the workers of a node differ. */
 const differsInErrors = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'differsIn', 'errors');
 
+/** These patterns of failure depend on the time or on the load. */
+const TIME_AND_LOAD_PATTERNS: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
+
 /** True if the errors depend on the time, the load or a store, and so not on which worker takes the request. */
 function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
-  const patterns: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
-  if (patterns.includes(nodePatternOf(view, testCase))) return true;
-  // A source is a component or link at which requests fail. The `site` of a link lists its 2 ends.
-  const failureSources = failureOriginsIn(requestSeriesOfRun(view));
-  return failureSources.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
+  if (TIME_AND_LOAD_PATTERNS.includes(nodePatternOf(view, testCase))) return true;
+  // Look for failures on the link from this node to MySQL or Redis. The `site` of such failures lists the 2 ends of the link.
+  const failureOrigins = failureOriginsIn(requestSeriesOfRun(view));
+  return failureOrigins.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
 }
 
 const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
@@ -75,13 +75,15 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   ];
 }
 
-/** Returns a builder of facts such as "3 of 20 responses <description>". */
+/** Returns a function that writes one line of evidence for each failure: "3 of 20 responses <description>". */
 const shareOfResponses =
   (description: string) =>
   ({ failures }: Match) =>
-    failures.map(
-      (testCase) => factIfDefined`${joinDistinct(testCase, 'lost')} of ${joinDistinct(testCase, 'of')} responses ${description}`,
-    );
+    failures.map((testCase) => {
+      const badResponses = joinDistinct(testCase, 'lost');
+      const allResponses = joinDistinct(testCase, 'of');
+      return factIfDefined`${badResponses} of ${allResponses} responses ${description}`;
+    });
 
 /** True if the nodes only look like one process, and no test has shown that they share state. */
 const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataFieldIs(testCase, 'proven', false));
@@ -102,7 +104,7 @@ export const nodeHasSeveralProcesses = {
   detect: {
     component: 'node',
     codes: ['several-processes'],
-    // The variants handle a node with a declared number of `workers`, and an address that `leadsTo` other nodes.
+    // The variants handle 2 other cases: the cluster file declares a number of `workers`, or the address `leadsTo` other nodes.
     where: (testCase) => !hasDataField(testCase, 'workers') && !hasDataField(testCase, 'leadsTo'),
     facts: (match) => [
       ...processFacts(match),
@@ -159,6 +161,7 @@ export const nodeWorkersDiffer = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck: 'List the processes that serve the address of {suspects}, and compare their start times and start logs.',
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
@@ -167,6 +170,7 @@ export const nodeWorkersDiffer = {
     explains: effectsOfDifferentWorkers,
     facts: shareOfResponses("that depend on a user's token reject it as unknown; the same token is accepted in the others"),
     next: ({ view, nodes: [node = ''] }) => tokenLoopCommand(view, node),
+    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   variants: {
@@ -175,7 +179,7 @@ export const nodeWorkersDiffer = {
         failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')) &&
         nodes.every((node) => rejectsUsersByPath(view, node)),
       suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [wholeClusterSuspect] : suspects),
-      // Suggest the request that failed, instead of the loop above.
+      // Without a command here, the report suggests the failed request instead of the loop above.
       next: () => undefined,
       title: {
         one: '{suspect} rejects user tokens on some paths only',
@@ -206,7 +210,6 @@ export const nodeWorkersDiffer = {
       when: someFailureHasData('differsIn', 'errors'),
       facts: (match) => [
         ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
-        // Quotes the error messages.
         ...errorResponseFacts(match.view, match.cases.filter(isFailedCase)),
       ],
       firstCheck: 'Read the log of {suspects} at one of these errors.',
@@ -241,7 +244,7 @@ export const nodesAreOneProcess = {
     codes: ['one-process'],
     splitBy: (testCase) => dataStrings(testCase, 'nodes'),
     combine: true,
-    // This has 2 effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
+    // There are 2 side effects: comparisons have no other node left, and the balancer seems never to reach some of these nodes.
     explains: ({ view, nodes }) => [
       ...view.cells.filter((testCase) => dataFieldIs(testCase, 'because', 'one-process')),
       ...balancerReachCases(view).filter(

@@ -2,12 +2,10 @@ import type { FindingDefinition } from '../definition.js';
 import { ENDPOINT_CHECK, providerCallsTitle } from './wording.js';
 
 // Defines the findings for model providers that fail always or intermittently, or return malformed responses.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
-// `likely` lists possible causes. With `followsQuotedError`, the kind of error in the responses may select a more specific first step.
-// A rotation is an AISBF route that spreads chats over several providers, its members.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
-const LINK_CHECK =
+const LINK_ADVICE =
   'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
 
 const CAUSES_OF_FAILED_CALLS = [
@@ -17,7 +15,7 @@ const CAUSES_OF_FAILED_CALLS = [
 ] as const;
 
 /** The variant for failures whose error can be named in the title. */
-const WITH_ERROR = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
+const NAMED_ERROR_VARIANT = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
 
 export const providerDown = {
   id: 'provider-down',
@@ -29,7 +27,8 @@ export const providerDown = {
   likely: CAUSES_OF_FAILED_CALLS,
   firstCheck: ENDPOINT_CHECK,
   variants: {
-    'with-error': WITH_ERROR,
+    'with-error': NAMED_ERROR_VARIANT,
+    // In the next 2 variants, only the responses of rotations name the failing provider. They come from several nodes, or from one.
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },
       firstCheck: {
@@ -48,10 +47,11 @@ export const providerDown = {
       },
     },
   },
+  // The kind of error in the responses may replace `firstCheck` with a more specific first step.
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
-/** A provider fails, but other members of its rotations take over. */
+/** A provider fails, but its rotations still work. A rotation is a route that spreads chats over several providers, its members. */
 export const providerDownCovered = {
   id: 'provider-down-covered',
   title: providerCallsTitle('fail; rotations have a healthy member'),
@@ -62,13 +62,14 @@ export const providerDownCovered = {
   likely: CAUSES_OF_FAILED_CALLS,
   firstCheck: ENDPOINT_CHECK,
   variants: {
-    'with-error': WITH_ERROR,
+    'with-error': NAMED_ERROR_VARIANT,
+    // A declared route calls the provider without a rotation, so no other provider can take over.
     'called-directly': {
       title: providerCallsTitle('fail, and so does a declared route'),
       severity: 'error',
       likely: CAUSES_OF_FAILED_CALLS,
     },
-    'called-directly-with-error': { ...WITH_ERROR, severity: 'error' },
+    'called-directly-with-error': { ...NAMED_ERROR_VARIANT, severity: 'error' },
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
@@ -87,23 +88,24 @@ export const providerIntermittent = {
   fix: 'route-policy',
   likely: CAUSES_OF_SOME_FAILED_CALLS,
   firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
-  // This finding is preferred to these others if they explain the same failures.
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
     once: { title: 'One call to provider {suspect} failed, and the others completed', severity: 'warning' },
+    // The next 2 variants blame the network link between one node and the provider.
     link: {
       title: 'Calls to provider {provider} failed through {node} only',
       layer: 'node',
       fix: 'infrastructure',
-      firstCheck: LINK_CHECK,
+      firstCheck: LINK_ADVICE,
     },
     'once-on-a-link': {
       title: 'One call from {node} to provider {provider} failed',
       severity: 'warning',
       layer: 'node',
       fix: 'infrastructure',
-      firstCheck: LINK_CHECK,
+      firstCheck: LINK_ADVICE,
     },
   },
   followsQuotedError: true,

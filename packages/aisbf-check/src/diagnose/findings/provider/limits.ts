@@ -1,9 +1,8 @@
 import type { FindingDefinition } from '../definition.js';
 
 // Defines the findings for model providers that exceed a latency or cost limit.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
-// `likely` lists possible causes. A rotation is an AISBF route that spreads chats over several providers, its members.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
 export const providerSlow = {
   id: 'provider-slow',
@@ -16,6 +15,7 @@ export const providerSlow = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
+  // A rotation is an AISBF route that spreads chats over several providers, its members.
   firstCheck: "Time one request to the provider's endpoint itself; give its rotations a faster first member.",
   variants: {
     'blocks-nodes': {

@@ -1,9 +1,8 @@
 import type { FindingDefinition } from '../definition.js';
 
 // Defines the findings for model providers that fail, or are disabled, on one node only.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
-// `likely` lists possible causes, each with a way to confirm it.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
 export const nodeCannotReachProvider = {
   id: 'node-cannot-reach-provider',

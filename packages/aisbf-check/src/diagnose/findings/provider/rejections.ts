@@ -2,9 +2,8 @@ import type { FindingDefinition } from '../definition.js';
 import { providerCallsTitle } from './wording.js';
 
 // Defines the findings for model providers that reject calls, or that the nodes refuse to call.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
-// `likely` lists possible causes. A rotation is an AISBF route that spreads chats over several providers, its members.
+// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
+// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
 
 export const providerRateLimits = {
   id: 'provider-rate-limits',
@@ -23,6 +22,7 @@ export const providerRateLimits = {
       check: "its log has the rejections, and the provider's has none",
     },
   ],
+  // A rotation is an AISBF route that spreads chats over several providers, its members.
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
 } as const satisfies FindingDefinition;
 

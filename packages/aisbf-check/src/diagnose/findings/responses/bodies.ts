@@ -16,17 +16,20 @@ import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 
 // Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `variants` override fields in special cases. `firstValue`, `joinDistinct` and `dataString` read a named field from the data of the test results.
+// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
 
-const NODE_LIMIT_CHECK =
+const NODE_LIMIT_ADVICE =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
 
-const sizeFacts = ({ failures }: Match) => [
-  factIfDefined`a request of ${firstValue(failures, 'refused')} bytes gets: ${firstValue(failures, 'response')}`,
-  factIfDefined`one of ${firstValue(failures, 'accepted')} bytes is accepted; ${joinDistinct(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
-];
+function sizeFacts({ failures }: Match): readonly (string | undefined)[] {
+  const refusedBytes = firstValue(failures, 'refused');
+  const acceptedBytes = firstValue(failures, 'accepted');
+  const declaredBytes = joinDistinct(failures, 'declared');
+  return [
+    factIfDefined`a request of ${refusedBytes} bytes gets: ${firstValue(failures, 'response')}`,
+    factIfDefined`one of ${acceptedBytes} bytes is accepted; ${declaredBytes} bytes are declared (entry.maxBodyBytes)`,
+  ];
+}
 
 /** Returns a predicate that is true if the response behind the first failure has this HTTP status. */
 const isRefusedWith =
@@ -49,6 +52,7 @@ const endlessEvidence: Explanation = {
   next({ view, failures }) {
     const { seen: observationsByKey } = view;
     const requests = failures.flatMap(({ verdict }) => {
+      // `verdict.evidence` lists the keys of the requests behind a result.
       const [firstRequestKey = ''] = verdict.evidence;
       const { question: request } = observationsByKey.get(firstRequestKey) ?? {};
       return request ?? [];
@@ -57,6 +61,7 @@ const endlessEvidence: Explanation = {
     const getRequest = requests.find((request) => request.kind === 'http' && request.method === 'GET');
     return getRequest?.kind === 'http' ? responseLengthCommand(view, getRequest) : undefined;
   },
+  // The report counts the failures among all test cases of the same checks.
   comparedWith: 'same-checks',
 };
 
@@ -93,7 +98,7 @@ export const requestSizeLimited = {
         component: 'node',
         codes: ['size-refused'],
         onNodes: 'some',
-        // The balancer sends only some requests to such a node, so its size tests may end without a clear refusal.
+        // Lists the side effects. The balancer sends only some requests to such a node, so the balancer's size tests may be inconclusive.
         explains: (match) => allSizeCases(match).filter((testCase) => !hasNode(testCase) && !hasCode(testCase, 'size-refused')),
         facts: sizeFacts,
         comparedWith: 'same-checks',
@@ -102,10 +107,10 @@ export const requestSizeLimited = {
     'every-node': {
       title: 'Every node refuses requests below the declared size',
       layer: 'node',
-      firstCheck: NODE_LIMIT_CHECK,
+      firstCheck: NODE_LIMIT_ADVICE,
       detect: { component: 'node', codes: ['size-refused'], onNodes: 'all', explains: allSizeCases, facts: sizeFacts },
     },
-    // The next 2 variants replace only the first check, whichever `detect` matched.
+    // The next 2 variants replace only `firstCheck`, whichever `detect` matched.
     'no-buffer': {
       refinesWhen: isRefusedWith(500),
       firstCheck:
@@ -118,7 +123,7 @@ export const requestSizeLimited = {
     'behind-balancer': {
       title: 'Every node refuses requests below the declared size',
       layer: 'node',
-      firstCheck: NODE_LIMIT_CHECK,
+      firstCheck: NODE_LIMIT_ADVICE,
       detect: { component: 'cluster', codes: ['size-refused-by-nodes'], explains: allSizeCases, facts: sizeFacts },
     },
   },
@@ -199,6 +204,7 @@ export const responsesWithoutEnd = {
   detect: {
     component: 'node',
     codes: ['too-long'],
+    // `attributed` means that no other suspect fits the failures.
     attribution: 'attributed',
     explains: (match) => [...endlessResponses(match), ...blockedCases(match), ...affectedBalancerReads(match)],
     ...endlessEvidence,
@@ -230,6 +236,7 @@ export const nodeLongResponsesStall = {
   fix: 'infrastructure',
   firstCheck:
     'From here, ping {suspects} with full packets that may not be fragmented (`ping -M do -s 1472 HOST`), then compare the MTU of every hop: VPN, overlay network, tunnel. If they are cut instead, look for a full disk or buffer of the proxy in front.',
+  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
@@ -241,10 +248,12 @@ export const nodeLongResponsesStall = {
       ...effectsOfLostRequests(match),
     ],
     facts: ({ failures }) =>
-      failures.map(
-        (testCase) =>
-          factIfDefined`${highestWithUnit(testCase, 'lost', 'response')} of ${testCase.cell.node} with ${joinDistinct(testCase, 'stalledBytes')} bytes or more were truncated or lost; all others arrived, the longest with ${joinDistinct(testCase, 'arrivedBytes')} bytes`,
-      ),
+      failures.map((testCase) => {
+        const lostResponses = highestWithUnit(testCase, 'lost', 'response');
+        const stalledBytes = joinDistinct(testCase, 'stalledBytes');
+        const arrivedBytes = joinDistinct(testCase, 'arrivedBytes');
+        return factIfDefined`${lostResponses} of ${testCase.cell.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
+      }),
     next: ({ view, nodes: [node = ''] }) => longResponseCommand(view, node),
     comparedWith: 'same-checks',
   },
