@@ -83,20 +83,21 @@ interface Claims {
   readonly all: () => readonly Claim[];
 }
 
-/** Adds claims for failed probes that led to no failed test case: their route was skipped instead, or their test passed at the second try. */
+/** Adds claims for failed requests that made no test case fail: the route was skipped instead, or the test passed at the second try. */
 function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const known = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
+  const causes = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
   const explained = explainedBy(claims);
-  const forSkippedRoutes = claimsForSkippedRoutes(view, () => new Set([...explained, ...missingResults(view, known)]));
+  const forSkippedRoutes = claimsForSkippedRoutes(view, () => new Set([...explained, ...missingResults(view, causes)]));
   return [...claims, ...forSkippedRoutes, ...claimsForFlakyTests(view, claims)];
 }
 
+/** Returns the claims for a run. The built-in checks are diagnosed without the specs, and the specs are added afterwards. */
 function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
-  const builtIn = withoutSpecs(view);
-  const byRules = claimsByRules(builtIn, rules);
+  const builtInView = withoutSpecs(view);
+  const byRules = claimsByRules(builtInView, rules);
   const all = once(() => {
-    const byFailureRates = locatedClaims(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
-    const builtInClaims = [...byRules, ...byFailureRates].map((claim) => withSeverityOfRoutes(builtIn, claim));
+    const byFailureRates = locatedClaims(builtInView, attributionsOf(builtInView, explainedBy(byRules)));
+    const builtInClaims = [...byRules, ...byFailureRates].map((claim) => withSeverityOfRoutes(builtInView, claim));
     const claims = attachSpecsToClaims(view, builtInClaims);
     return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
   });
@@ -104,10 +105,10 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
 }
 
 /**
- * Returns the test cases that count as explained by a cause. A warning does not fail the run, so it cannot excuse a test case that did not
- * pass although it must have a result, such as one of a declared route or a spec.
+ * Returns the test cases that count as explained by a finding. Some test cases must have a result, such as those of a declared route or a spec.
+ * If such a test case did not pass, a warning is not enough to explain it, because a warning does not fail the run.
  */
-function excusedBy(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
+function casesCountingAsExplained(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
   const needsStrongerFinding = (testCase: JudgedCase): boolean => mustHaveResult(view, testCase) && didNotPass(testCase);
   return casesWithIds(view, caseIds)
@@ -115,10 +116,11 @@ function excusedBy(view: RunView, { finding, cells: caseIds }: Cause): readonly 
     .map(({ id }) => id);
 }
 
-/** True if a finding says only that some requests fail at a component, with no regularity. Such a finding rests on failure rates alone. */
-const hasNoKnownPattern = ({ id, pattern }: Finding): boolean => id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
+/** True if a finding says only that some requests fail at a component: without regularity (`some`), or on some of its worker processes. */
+const isBasedOnFailureRatesAlone = ({ id, pattern }: Finding): boolean =>
+  id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
 
-/** Returns the fewest checks that reproduce a finding. Returns undefined if that takes all checks, or if its rule suggests a better command. */
+/** Returns the fewest checks that reproduce a finding. Returns undefined if all checks are needed, or if the finding has its own `next` command. */
 export function checksThatShow(view: RunView, { id, culprits }: Finding): readonly string[] | undefined {
   const claim = claimsIn(view, allRules)
     .all()
@@ -127,6 +129,7 @@ export function checksThatShow(view: RunView, { id, culprits }: Finding): readon
   return selectionFor(view, claim, (selection) => claimsIn(narrowedTo(view, selection), allRules).all()).checks;
 }
 
+/** Sorts the most severe findings first. Within a severity, waived findings come last, and findings with more failures come first. */
 const bySeverity = (a: Finding, b: Finding): number =>
   severityRank(b.severity) - severityRank(a.severity) ||
   Number(a.waived !== null) - Number(b.waived !== null) ||
@@ -136,19 +139,19 @@ const bySeverity = (a: Finding, b: Finding): number =>
  * Turns the results of a run into findings, without side effects. Rules propose claims, and the strongest are accepted one by one. The
  * remaining failures are attributed to components by their failure rates. Failures that still have no cause make an `unattributed` finding.
  *
- * @param now decides which waivers still hold
+ * @param now decides which waivers have expired. A waiver is a user's decision to accept a finding.
  */
 export function diagnoseFully(
   view: RunView,
   now: Date,
   rules: readonly Rule[] = allRules,
 ): Diagnosis & { readonly causes: readonly Cause[] } {
-  // A shard ran only a part of the test cases, so it has a diagnosis of its own.
+  // A shard is one of several runs that divide the test cases among them. Its results are incomplete, so it is diagnosed differently.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
-  const builtIn = withoutSpecs(view);
+  const builtInView = withoutSpecs(view);
   const describeClaim = (claim: Claim): Finding => {
-    const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtIn, withQuotedError(builtIn, claim));
+    const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtInView, withQuotedError(builtInView, claim));
     return findingOf(view, withTimeouts(view, detailed));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view)];
@@ -158,7 +161,7 @@ export function diagnoseFully(
   const causes = claims.flatMap((claim, index): readonly Cause[] => {
     const finding = findings[index];
     if (finding === undefined) return [];
-    const restsOnFailureRates = isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(finding);
+    const restsOnFailureRates = isAttributed(claim) || isSpecClaim(claim) || isBasedOnFailureRatesAlone(finding);
     return [
       {
         finding,
@@ -171,7 +174,7 @@ export function diagnoseFully(
   });
   return {
     findings: [...findings].sort(bySeverity),
-    explained: new Set([...causes.flatMap((cause) => excusedBy(view, cause)), ...missingResults(view, causes)]),
+    explained: new Set([...causes.flatMap((cause) => casesCountingAsExplained(view, cause)), ...missingResults(view, causes)]),
     causes,
   };
 }

@@ -4,9 +4,9 @@ import type { TestCase } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 import type { Selection } from './follow-up.js';
 
-// Finds the smallest selection of checks with which a user can reproduce a claim (a proposed finding).
+// Finds the fewest checks that a user must run again to reproduce a finding. A claim is a proposed finding with the test cases it explains.
 
-/** Most failures are compared with these control checks, which show that nodes respond, identities are accepted and chats complete. */
+/** These control checks show that nodes respond, identities are accepted and chats complete. Many findings need them for comparison. */
 const CONTROL_CHECKS = ['node-health', 'identities', 'route-matrix'];
 
 /** Returns the run with only the test cases that the selection includes. */
@@ -30,7 +30,7 @@ const suspectsKey = ({ finding }: Claim): string =>
     .toSorted()
     .join();
 
-/** Returns the checks of these test cases, sorted by their number of failures, highest first. */
+/** Returns the checks of the failed test cases, or of all test cases if none failed. The check with the most such test cases comes first. */
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
   const relevant = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
   const count = (check: string): number => relevant.filter(({ cell }) => cell.check === check).length;
@@ -38,25 +38,22 @@ function checksOf(cases: readonly JudgedCase[]): readonly string[] {
 }
 
 /**
- * Returns the narrowest selection that reproduces a finding. It tries each single check, then all checks with failures, then those with a
- * control check, and finally the whole run. Many findings rest on a comparison with other nodes or checks that a narrow run does not make.
+ * Returns the narrowest selection that reproduces a finding. One check is often not enough, because many findings compare several checks.
+ * The last resort is the empty selection, which stands for the whole run.
  *
  * @param claimsIn diagnoses the run again with only the selected test cases
  */
 export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: Selection) => readonly Claim[]): Selection {
   const checks = checksOf(casesWithIds(view, claim.explains));
-  const [suspect, another] = claim.finding.culprits;
+  const [firstSuspect, secondSuspect] = claim.finding.culprits;
   // If one identity is the only suspect, the run can be narrowed to that identity too.
-  const identity = suspect?.factor === 'identity' && another === undefined ? suspect.level : undefined;
-  const single = checks.map((check): Selection => ({ checks: [check] }));
+  const identity = firstSuspect?.factor === 'identity' && secondSuspect === undefined ? firstSuspect.level : undefined;
+  const oneCheck = checks.map((check): Selection => ({ checks: [check] }));
+  const oneCheckAndIdentity = identity === undefined ? [] : oneCheck.map((selection) => ({ ...selection, identity }));
   const [mainCheck = ''] = checks;
-  const withControls = [...CONTROL_CHECKS.map((control) => [mainCheck, control]), [...checks, ...CONTROL_CHECKS]];
-  const candidates = [
-    ...(identity === undefined ? [] : single.map((one) => ({ ...one, identity }))),
-    ...single,
-    { checks },
-    ...withControls.map((ids) => ({ checks: unique(ids) })),
-  ];
+  const mainCheckAndOneControl = CONTROL_CHECKS.map((control) => ({ checks: unique([mainCheck, control]) }));
+  const allChecksAndControls = { checks: unique([...checks, ...CONTROL_CHECKS]) };
+  const candidates = [...oneCheckAndIdentity, ...oneCheck, { checks }, ...mainCheckAndOneControl, allChecksAndControls];
   const reproducesFinding = (selection: Selection): boolean =>
     claimsIn(selection).some((one) => one.finding.id === claim.finding.id && suspectsKey(one) === suspectsKey(claim));
   return candidates.find(reproducesFinding) ?? {};

@@ -10,8 +10,8 @@ export const storeMessages = (cases: readonly JudgedCase[]): string | undefined 
 export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
   joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? dataString(testCase, 'class'), '; ');
 
-/** Returns a line of evidence on whether a database fault affected the nodes. `lookUps` are the failed test cases that needed the database. */
-export function failedLookUpsFact(view: RunView, lookUps: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
-  if (lookUps.length === 0) return 'no request of this run failed for it';
-  return `${plural(lookUps.length, 'request')} for which a node needs its database failed, on ${nodeNames(lookUps) ?? ''}`;
+/** Returns a line of evidence that says whether any request to a node failed because of a database fault. */
+export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
+  if (failedLookups.length === 0) return 'no request of this run failed for it';
+  return `${plural(failedLookups.length, 'request')} for which a node needs its database failed, on ${nodeNames(failedLookups) ?? ''}`;
 }

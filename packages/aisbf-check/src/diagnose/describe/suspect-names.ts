@@ -5,9 +5,9 @@ import type { Suspect } from '../../model/finding.js';
  * suspects, because the texts of such findings mention the balancer themselves.
  */
 export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
-  const isBalancer = (suspect: Suspect): boolean => suspect.factor === 'entry';
-  const others = suspects.filter((suspect) => !isBalancer(suspect));
-  return (others.length === 0 ? suspects : others).map(({ level: name }) => name);
+  const isBalancer = ({ factor: kind }: Suspect): boolean => kind === 'entry'; // The balancer is the cluster's entry.
+  const withoutBalancer = suspects.filter((suspect) => !isBalancer(suspect));
+  return (withoutBalancer.length === 0 ? suspects : withoutBalancer).map(({ level: name }) => name);
 }
 
 /** Joins names for a title: `a and b`, or `a and 3 others`. */

@@ -7,12 +7,12 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import type { Claim } from '../rule.js';
 
-// Adds a line of evidence about time limits to a claim (a proposed finding) whose probes timed out.
+// Adds a line of evidence about time limits to a claim (a proposed finding) whose requests timed out.
 
-/** If a probe timed out before this share of its limit, the run had shortened the limit after an earlier time-out. */
+/** A run waits less after its first time-out. A request that timed out before this share of its limit had such a shortened wait. */
 const MIN_SHARE_OF_LIMIT = 0.9;
 
-/** Returns the limit that ended a probe, or undefined if it did not time out. */
+/** Returns the limit that ended a request, or undefined if the request did not time out. */
 function exceededTimeout({ ctx }: RunView, { question: request, outcome, durationMs }: Observation): Timeout | undefined {
   if (outcome.kind !== 'unanswered') return undefined;
   const { limits } = ctx.cluster;
@@ -24,14 +24,14 @@ function exceededTimeout({ ctx }: RunView, { question: request, outcome, duratio
   return requestTimeoutMs.ms < headersTimeoutMs.ms ? requestTimeoutMs : headersTimeoutMs;
 }
 
-/** Returns the requests to the suspected providers. The first direct chats with a provider belong to no test case, so no evidence lists them. */
+/** Returns all requests to the suspected providers. The evidence of test cases is not enough: it lacks the first chats with a provider. */
 function callsOfSuspects({ seen: observations }: RunView, { finding }: Claim): readonly Observation[] {
   const providers = finding.culprits.filter((suspect) => suspect.factor === 'provider').map(({ level: name }) => name);
   if (providers.length === 0) return [];
   return [...observations.all()].filter(({ question: request }) => providers.includes(request.factors.provider ?? ''));
 }
 
-/** Adds the time limits that the probes of a claim exceeded. Each limit is shown with the key of the cluster file that sets it. */
+/** Adds the time limits that the requests of a claim exceeded. Each limit is shown with the key of the cluster file that sets it. */
 export function withTimeouts(view: RunView, claim: Claim): Claim {
   const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {

@@ -21,7 +21,7 @@ const MAX_WAIT_RATIO = 1.5;
 /** True if the balancer says that it has no node for the request. No node has received that request. */
 export const saysNoUpstream = ({ reading: { words: message } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(message);
 
-/** Returns how long the balancer waits before it reports that it has no node, if that time is about constant. */
+/** Returns how long the balancer waits before it reports that it has no node. Returns undefined if the wait is short or varies. */
 export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
   if (waitsMs.length < MIN_WAITS) return undefined;
@@ -33,7 +33,14 @@ export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no
   constantWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
-export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-wait' | 'own-page' | 'one-path' | 'streams' | 'partly';
+export type BalancerError =
+  | 'unknown-path' // HTTP 404.
+  | 'no-upstream' // The balancer says that it has no node for the request.
+  | 'no-upstream-after-wait' // The balancer says so after a constant delay.
+  | 'own-page' // The balancer serves a page of its own in place of the API.
+  | 'one-path' // Only the requests below one path fail.
+  | 'streams' // Only streamed chats fail.
+  | 'partly'; // Some requests fail, and nothing distinguishes them from the successful ones.
 
 /**
  * Classifies the balancer's errors by their most frequent response, or else by which requests fail.
@@ -47,21 +54,21 @@ export function classifyBalancerErrors(
   const quotation = response?.quotation;
   if (response?.status === 404) return 'unknown-path';
   if (quotation !== undefined && NO_UPSTREAM.test(quotation)) return classifyNoUpstream(errors);
-  // Status 200 with text that is not JSON: the balancer serves a page of its own in place of the API.
-  if (response?.status === 200 && quotation !== undefined && !quotation.startsWith('{')) return 'own-page';
+  const isNonJsonPage = response?.status === 200 && quotation !== undefined && !quotation.startsWith('{');
+  if (isNonJsonPage) return 'own-page';
   if (scope?.by === 'path') return 'one-path';
   if (failsOnlyStreams(scope)) return 'streams';
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-/** Returns the fraction of the errors through the balancer that came from nodes. */
+/** Looks at all error responses that came through the balancer, and returns the fraction that nodes produced. */
 export function shareOfNodeErrors(view: RunView): number {
   const errors = exchangesWith(view, 'balancer').filter(({ http }) => http.status >= 400);
   return errors.filter(({ reading }) => !reading.isFromGateway).length / Math.max(1, errors.length);
 }
 
 export interface Redirect {
-  /** True if the same path is served at another address, and false if all requests lead to one page. */
+  /** True if the API has moved to another address. False if all requests lead to one page, such as a login. */
   readonly isMoved: boolean;
   readonly address: string;
 }

@@ -9,15 +9,16 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
 
 // Finds slow AI providers that block whole nodes: while a node waits for such a provider, it serves no other request.
-// An observation is a request (`question`) with its outcome and timing. When a chat is slow, the run sends a trivial "side probe" to the
-// same node. If the side probe has to wait too, the whole node has stalled (`showsStandstill`). If not, it is responsive.
+// The run detects this by sending a trivial second request to a node whose chat is slow. If that request has to wait too, the node has
+// stalled (`showsStandstill`).
 
 /** After a stalled node resumes, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
 
-/** The side probe is sent `SLOW_CHAT_MS` into a chat, and shows a stall only if it then waits as long again. Shorter stalls go unnoticed. */
+/** The second request is sent `SLOW_CHAT_MS` into a chat, and must then wait for `SLOW_CHAT_MS` to show a stall. Shorter stalls go unnoticed. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
+/** An HTTP request (`question`) with its outcome and timing. */
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
 /** True for an HTTP request that was really sent. A `withheld` request was planned, but the run held it back. */
@@ -36,41 +37,39 @@ export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation
   return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
 }
 
-/** True if these requests went to more than one target, so that their symptom is not specific to one node. One is enough in a 1-node cluster. */
+/** True if these requests went to at least 2 targets. In a cluster with only 1 node, 1 target is enough. */
 export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
   observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, probedNodesOf(view).length);
 
 /** A provider that was slow in every call, and during whose calls the nodes served no other request. */
 export interface BlockingProvider {
   readonly provider: string;
-  /** These chats named the provider itself, rather than a group of providers, and were not streamed. */
+  /** The unstreamed chats that were addressed directly to this provider. */
   readonly calls: readonly HttpObservation[];
 }
 
 const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
 
-/**
- * True if the request's duration shows how long one provider takes. It must be an unstreamed chat that names the provider itself (`direct`),
- * and must have completed or timed out. Chats to a node of another environment, such as staging (a `neighbour`), do not count.
- */
+/** True if the request's duration shows how long one provider takes: it is an unstreamed, direct chat that completed or timed out. */
 function measuresProvider({ question, outcome }: HttpObservation): boolean {
-  if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
+  const isUnstreamedDirectChat = question.chat?.kind === 'direct' && question.chat.stream !== true;
+  const isToOtherEnvironment = question.to.kind === 'neighbour';
+  if (!isUnstreamedDirectChat || isToOtherEnvironment) return false;
   return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : interpretResponse(question, outcome).meaning.code === 'completed';
 }
 
 const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
 
-/** Returns the providers whose calls stalled whole nodes. A provider whose calls only queued behind another one's is not included. */
+/** Returns the providers whose calls stalled whole nodes. A provider is not included if it was slow only behind another provider's calls. */
 export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
-  // A node also stalls while it waits for a store, and every provider looks slow then.
+  // A node also stalls while it waits for MySQL or Redis, and every provider looks slow then.
   if (!sent.some(showsStandstill) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   // The response cache serves a repeated prompt, so only the first chat with each prompt reached the provider.
   const firstChats = uniqBy(
     sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs),
     promptOf,
   );
-  // Each step below narrows the providers: all that were called, the always slow ones, those that stall nodes, and the real blockers.
   const providers = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({
     provider,
     calls,
@@ -90,9 +89,9 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
     const callsOfOtherCandidates = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
     return calls.some((call) => !callsOfOtherCandidates.some((other) => mayOverlapOnNode(call, other)));
   });
-  if (providers.length === 1 || slow.length < providers.length) return blockers;
-  // All of several providers are slow, so they may wait for something that they share. The blockers are the cause only if every other call
-  // merely queued behind one of them.
+  const areAllOfSeveralSlow = providers.length !== 1 && slow.length === providers.length;
+  if (!areAllOfSeveralSlow) return blockers;
+  // The providers may all wait for something that they share. The blockers are the cause only if all other calls queued behind their calls.
   const blockingCalls = blockers.flatMap(({ calls }) => calls);
   const nonBlockingCalls = firstChats.filter((call) => !blockingCalls.includes(call));
   const endedWithBlocker = (call: HttpObservation): boolean =>

@@ -18,13 +18,13 @@ export interface ConfigGap {
   readonly routes: readonly string[];
 }
 
-/** Returns the item and, recursively, its members as this node lists them. Members that only other nodes list are not needed here. */
-function neededOn(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
+/** Returns everything that a node needs to serve the item: the item itself and, recursively, the members that this node lists for it. */
+function itemsNeededFor(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
   if (item.kind === 'provider' || itemStateIn(listings, item) !== 'usable') return [item];
   if (item.kind === 'rotation')
     return [item, ...(listings.rotations.get(item.id) ?? []).map(({ provider }): ConfigItem => ({ kind: 'provider', id: provider }))];
   const rotations = listings.autoselects.get(item.id)?.rotations ?? [];
-  return [item, ...rotations.flatMap((id) => neededOn(listings, { kind: 'rotation', id }))];
+  return [item, ...rotations.flatMap((id) => itemsNeededFor(listings, { kind: 'rotation', id }))];
 }
 
 interface MissingItem {
@@ -38,11 +38,11 @@ function missingItemsOn(view: RunView, listings: NodeListings): readonly Missing
   const { node } = listings;
   const hasCompleted = (route: string): boolean =>
     directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
-  return declaredItems(view).flatMap(({ route, item: called }) =>
-    neededOn(listings, called).flatMap((item) => {
+  return declaredItems(view).flatMap(({ route, item: itemOfRoute }) =>
+    itemsNeededFor(listings, itemOfRoute).flatMap((item) => {
       const state = itemStateIn(listings, item);
-      // A completed chat proves that the called item exists. It proves nothing about a member, which the node may have skipped.
-      const isProvenToExist = item === called && hasCompleted(route);
+      // A completed chat proves that the route's own item exists. It proves nothing about a member, which the node may have skipped.
+      const isProvenToExist = item === itemOfRoute && hasCompleted(route);
       const isLacking = (state === 'missing' || state === 'empty') && !isProvenToExist;
       return isLacking ? { node, route, item, isEmpty: state === 'empty' } : [];
     }),
@@ -53,11 +53,12 @@ function missingItemsOn(view: RunView, listings: NodeListings): readonly Missing
 function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly ConfigGap[] {
   const [first] = absences;
   if (first === undefined) return [];
-  const isEmpty = absences.some((lack) => lack.isEmpty);
-  // Nodes show members only to a global token. Without one, a node that lists the item counts as having it.
-  const states = isEmpty ? ['usable'] : ['usable', 'listed'];
+  const isEmpty = absences.some((absence) => absence.isEmpty);
+  // The state `listed` means that a node names the item, but the run could not read its members. Such a node counts as having the item,
+  // unless the problem is that the item has no members.
+  const statesOfHaving = isEmpty ? ['usable'] : ['usable', 'listed'];
   const having = nodeListings(view)
-    .filter((listings) => states.includes(itemStateIn(listings, first.item)))
+    .filter((listings) => statesOfHaving.includes(itemStateIn(listings, first.item)))
     .map(({ node }) => node);
   if (having.length === 0) return [];
   return [
@@ -73,7 +74,8 @@ function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly Co
 /** Returns the items that declared routes need and only some nodes have. A node that lacks an item is at fault even if most nodes lack it. */
 export function configGaps(view: RunView): readonly ConfigGap[] {
   const absences = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
-  const gaps = Object.values(groupBy(absences, ({ item }) => itemName(item))).flatMap((ofItem) => gapOfItem(view, ofItem));
+  const absencesByItem = groupBy(absences, ({ item }) => itemName(item));
+  const gaps = Object.values(absencesByItem).flatMap((absencesOfItem) => gapOfItem(view, absencesOfItem));
   // Items that the same nodes lack are merged into one gap.
   const gapsByNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
   return Object.values(gapsByNodes).flatMap((group) => {

@@ -25,29 +25,29 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 /** Failures through the balancer may exceed the faulty nodes' share of the traffic by this factor, and still be blamed on those nodes. */
 const FAILURE_RATE_TOLERANCE = 1.5;
 
-/** True if another failure kept the test case from reaching a result. A missing permission, the budget and an interruption do not count. */
+/** True if another failure kept the test case from reaching a result. This is false if a permission, the budget or an interruption did. */
 export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
   const { status } = testCase.verdict;
   if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
   if (status !== 'not-evaluated') return false;
-  // `need-missing` means that a prerequisite is missing. A reach test case may simply lack the header that names the serving node.
+  // `need-missing` means that a prerequisite is missing. For a reach test case, that may just be the header that names the serving node.
   if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
-  // `withheld` means that the run did not send the request.
+  // `withheld` means that the run did not send the request, and `because` gives the reason.
   return (
     hasCode(testCase, 'withheld') &&
     dataFieldIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'waited-too-long', 'not-asked')
   );
 }
 
-/** True if a stream arrived in one piece because responses are delayed by `heldMs`, which is longer than the stream takes elsewhere. */
-export const isStreamHiddenByDelay = (testCase: JudgedCase, heldMs: number): boolean =>
-  failedWith(testCase, 'buffered') && dataNumber(testCase, 'elsewhereMs') <= heldMs;
+/** True if a delay of `delayMs` explains why a stream arrived in one piece: on other targets, the whole stream takes no longer than that. */
+export const isStreamHiddenByDelay = (testCase: JudgedCase, delayMs: number): boolean =>
+  failedWith(testCase, 'buffered') && dataNumber(testCase, 'elsewhereMs') <= delayMs;
 
 /** Returns the test cases that are inconclusive because no other node was left to compare with. */
 export const casesWithoutPeerNodes = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && dataString(testCase, 'because') === 'nobody-to-compare-with');
 
-/** Returns the failed and blocked test cases of a node, including its reach test cases, and all that had no node left to compare with. */
+/** Returns the failed and blocked test cases of a node. Test cases of other nodes are included if they had no node left to compare with. */
 export const casesAffectedByNode = (view: RunView, node: string): readonly JudgedCase[] => [
   ...directCasesOn(view, node).filter((testCase) => isFailedCase(testCase) || isBlockedByOtherFailure(testCase)),
   ...balancerReachCases(view).filter(
@@ -57,8 +57,8 @@ export const casesAffectedByNode = (view: RunView, node: string): readonly Judge
 ];
 
 /**
- * Returns the chats through the balancer that a fault of `node` explains: those that are blocked or whose failure `matchesFault`. If a header
- * names the serving node, it must be this one. Without that header, a blocked chat counts only if it does not pass directly on the node.
+ * Returns the failed and blocked chats through the balancer that a fault of `node` explains.
+ * @param matchesFault says whether the fault can cause the failure of a chat
  */
 export function balancerChatsExplainedBy(
   view: RunView,
@@ -67,13 +67,16 @@ export function balancerChatsExplainedBy(
 ): readonly JudgedCase[] {
   return balancerChats(view).filter((testCase) => {
     if (!didNotPass(testCase)) return false;
-    const served = servingNodeOf(testCase);
-    if (served !== undefined) return served === node && (matchesFault(testCase) || isBlockedByOtherFailure(testCase));
-    // The header names an upstream that is no declared node.
-    if (dataString(testCase, 'servedRaw') !== undefined) return false;
-    return isFailedCase(testCase)
-      ? matchesFault(testCase)
-      : isBlockedByOtherFailure(testCase) && sameChatOnEachNode(view, testCase).some((twin) => twin.cell.node === node && didNotPass(twin));
+    const servingNode = servingNodeOf(testCase);
+    if (servingNode !== undefined) return servingNode === node && (matchesFault(testCase) || isBlockedByOtherFailure(testCase));
+    const wasServedByUndeclaredNode = dataString(testCase, 'servedRaw') !== undefined;
+    if (wasServedByUndeclaredNode) return false;
+    // The serving node is unknown. A blocked chat then counts only if the same chat does not pass directly on the faulty node.
+    if (isFailedCase(testCase)) return matchesFault(testCase);
+    return (
+      isBlockedByOtherFailure(testCase) &&
+      sameChatOnEachNode(view, testCase).some((directChat) => directChat.cell.node === node && didNotPass(directChat))
+    );
   });
 }
 
@@ -82,8 +85,10 @@ export const failsLikeDirectChatOn =
   (view: RunView, node: string) =>
   (testCase: JudgedCase): boolean =>
     sameChatOnEachNode(view, testCase).some(
-      (twin) =>
-        twin.cell.node === node && isFailedCase(twin) && (twin.verdict.code === testCase.verdict.code || hasCode(twin, 'no-answer')),
+      (directChat) =>
+        directChat.cell.node === node &&
+        isFailedCase(directChat) &&
+        (directChat.verdict.code === testCase.verdict.code || hasCode(directChat, 'no-answer')),
     );
 
 /** Returns the test case that sums up the reads through the balancer, if these nodes explain its failures. */
@@ -91,15 +96,15 @@ export function balancerReadsExplainedBy(view: RunView, nodes: readonly string[]
   const testCase = balancerReadsCase(view);
   if (testCase === undefined || !failedWith(testCase, 'balancer-failed')) return [];
   const byNode = dataObject(testCase, 'byNode');
-  const failing = Object.keys(byNode).filter((node) => numberAtKey(byNode[node], 'failed') > 0);
-  if (failing.length > 0) {
+  const nodesWithFailedReads = Object.keys(byNode).filter((node) => numberAtKey(byNode[node], 'failed') > 0);
+  if (nodesWithFailedReads.length > 0) {
     const isFaulty = (node: string): boolean => nodes.includes(node) || directCasesOn(view, node).some(isFailedCase);
-    return failing.some((node) => nodes.includes(node)) && failing.every(isFaulty) ? [testCase] : [];
+    return nodesWithFailedReads.some((node) => nodes.includes(node)) && nodesWithFailedReads.every(isFaulty) ? [testCase] : [];
   }
   // No response names a failing node, so the failure rate must fit these nodes' share of the traffic.
-  const share = dataNumber(testCase, 'failed') / Math.max(1, dataNumber(testCase, 'of'));
-  const expected = nodes.length / Math.max(1, probedNodesOf(view).length);
-  return share <= Math.min(1, expected * FAILURE_RATE_TOLERANCE) ? [testCase] : [];
+  const failureRate = dataNumber(testCase, 'failed') / Math.max(1, dataNumber(testCase, 'of'));
+  const trafficShare = nodes.length / Math.max(1, probedNodesOf(view).length);
+  return failureRate <= Math.min(1, trafficShare * FAILURE_RATE_TOLERANCE) ? [testCase] : [];
 }
 
 /** Returns the cache reads that had no working writer, or that missed an entry written by one of these nodes. */

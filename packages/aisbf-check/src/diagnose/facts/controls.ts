@@ -21,13 +21,13 @@ import { classifyError, errorTextOf, quotedStatusIn } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 /**
- * A control is a direct call to one provider through one node. It shows whether that provider works there, independently of any rotation
- * (a group of providers that stand in for each other).
+ * A control is a direct call to one provider through one node. Like the control in an experiment, it isolates one variable: it shows whether
+ * that provider works on that node, with no other provider to fall back on.
  */
 export interface Control {
   readonly node: string;
   readonly provider: string;
-  /** `cooldown` means that the node has paused the provider. An object is a failure, and `by` says who caused it. */
+  /** `cooldown` means that the node has paused the provider. An object is a failure, and `by: 'upstream'` says that the provider caused it. */
   readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
 }
 
@@ -78,7 +78,7 @@ const PROVIDER_CODES = [
   'gateway-error',
   'unexpected-status',
   'rate-limited',
-  'garbage',
+  'garbage', // A malformed response.
   'unexpected-content',
   'too-slow',
   'no-answer',
@@ -89,36 +89,39 @@ export type ProviderCode = (typeof PROVIDER_CODES)[number];
 
 export const isProviderCode = (code: string): code is ProviderCode => PROVIDER_CODES.some((one) => one === code);
 
-/** True if the response quotes a provider's status, or says why the call to it failed. */
+/** True if the node's error repeats an HTTP status of the provider, or says why the call to the provider failed. */
 function quotesProvider(view: RunView, chat: JudgedCase): boolean {
   const exchange = decisiveExchange(view, chat);
   if (exchange?.reading.author !== 'provider') return false;
-  const words = errorTextOf(exchange);
-  return quotedStatusIn(words) > 0 || classifyError(words) !== undefined || words === 'Connection error.';
+  const message = errorTextOf(exchange);
+  return quotedStatusIn(message) > 0 || classifyError(message) !== undefined || message === 'Connection error.';
 }
 
 /**
- * Returns the identities whose chats all fail, across several providers, while other identities succeed. Their failures are no evidence
- * against a provider. Users are also considered as a group, because they all depend on the database. The set is empty if broken providers
- * explain all those failures.
+ * Returns the identities (callers) that are broken themselves: their chats fail with several providers, while other identities succeed.
+ * Their failures are no evidence against a provider.
  */
 const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const chats = directChats(view).filter((testCase) => isConclusive(testCase) && testCase.cell.identity !== undefined);
-  const passing = new Set(chats.filter(isPassedCase).map(({ cell }) => cell.identity));
-  const working = new Set(chats.filter(isPassedCase).flatMap(providersOf));
+  const passingIds = new Set(chats.filter(isPassedCase).map(({ cell }) => cell.identity));
+  const failingIds = unique(chats.flatMap(({ cell }) => cell.identity ?? [])).filter((id) => !passingIds.has(id));
+  const workingProviders = new Set(chats.filter(isPassedCase).flatMap(providersOf));
+
+  // No identity is to blame if none passes, or if broken providers explain all their failures.
   const failedAtBrokenProvider = (chat: JudgedCase): boolean =>
-    quotesProvider(view, chat) && !providersOf(chat).some((provider) => working.has(provider));
+    quotesProvider(view, chat) && !providersOf(chat).some((provider) => workingProviders.has(provider));
   const failsOnlyAtBrokenProviders = (id: string): boolean =>
     chats.filter((chat) => chat.cell.identity === id).every(failedAtBrokenProvider);
-  const failing = unique(chats.flatMap(({ cell }) => cell.identity ?? [])).filter((id) => !passing.has(id));
-  const spansSeveralProviders = (ids: readonly string[]): boolean =>
+  if (passingIds.size === 0 || failingIds.every(failsOnlyAtBrokenProviders)) return new Set();
+
+  const calledSeveralProviders = (ids: readonly string[]): boolean =>
     new Set(chats.filter(({ cell }) => ids.includes(cell.identity ?? '')).flatMap(providersOf)).size > 1;
-  if (passing.size === 0 || failing.every(failsOnlyAtBrokenProviders)) return new Set();
-  const users = failing.filter((id) => isUser(view, id));
-  const someUserPasses = [...passing].some((id) => isUser(view, id));
-  const usersFailAsGroup = users.length > 1 && !someUserPasses && spansSeveralProviders(users);
-  const failingAlone = failing.filter((id) => spansSeveralProviders([id]));
-  return new Set(usersFailAsGroup ? [...users, ...failingAlone] : failingAlone);
+  // All users depend on the database, so they can fail together. It is then enough that they called several providers between them.
+  const failingUsers = failingIds.filter((id) => isUser(view, id));
+  const someUserPasses = [...passingIds].some((id) => isUser(view, id));
+  const usersFailAsGroup = failingUsers.length > 1 && !someUserPasses && calledSeveralProviders(failingUsers);
+  const failingAlone = failingIds.filter((id) => calledSeveralProviders([id]));
+  return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
 });
 
 /** Returns all controls of a run. Test cases are preferred, because they also check the route's expectations; recorded requests fill the gaps. */
@@ -136,22 +139,25 @@ export const providerControlsOf = memoizePerObject((view: RunView): readonly Con
     if (status !== 'fail' || !isProviderCode(code) || code === 'gateway-error' || isNodesOwnError(testCase)) return [];
     // A node reports a provider's failure in a response, so a broken connection is the node's fault.
     if (code === 'no-answer' && !isTimeout(dataString(testCase, 'class') ?? '')) return [];
-    const by = dataString(testCase, 'by');
-    return by === 'client' ? [] : [{ ...target, outcome: by === undefined ? { code } : { code, by } }];
+    const causedBy = dataString(testCase, 'by');
+    if (causedBy === 'client') return [];
+    return [{ ...target, outcome: causedBy === undefined ? { code } : { code, by: causedBy } }];
   });
-  const known = new Set(fromCases.map(targetKey));
+  const targetsWithCases = new Set(fromCases.map(targetKey));
   // The keys of requests that may have failed because of this machine, and not because of the cluster.
-  const doubtful = new Set(view.cells.flatMap((testCase) => (hasCode(testCase, 'observer-failed') ? testCase.verdict.evidence : [])));
-  const recorded = [...view.seen.all()].flatMap((observation): readonly Control[] => {
+  const doubtfulRequestKeys = new Set(
+    view.cells.flatMap((testCase) => (hasCode(testCase, 'observer-failed') ? testCase.verdict.evidence : [])),
+  );
+  const fromRequests = [...view.seen.all()].flatMap((observation): readonly Control[] => {
     const { key, factors } = observation.question;
     const target = controlTargetOf(observation);
-    // This comes before parsing the response, because there are as many responses as test cases.
-    if (target === undefined || known.has(targetKey(target))) return [];
-    if (doubtful.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
+    // Parsing every response would be slow, so requests are ruled out first.
+    if (target === undefined || targetsWithCases.has(targetKey(target))) return [];
+    if (doubtfulRequestKeys.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
     const outcome = observedOutcome(observation);
     return outcome === undefined ? [] : [{ ...target, outcome }];
   });
-  return [...fromCases, ...recorded];
+  return [...fromCases, ...fromRequests];
 });
 
 /** Returns the streaming test cases as controls, if they passed or failed in a way that a provider can cause. */
@@ -180,8 +186,8 @@ const OVERPRICED_CODE: ProviderCode = 'too-expensive';
 const isOverpriced = ({ outcome }: Control): boolean => typeof outcome === 'object' && outcome.code === OVERPRICED_CODE;
 
 /**
- * A provider may be too expensive on some nodes and fail on others, which are 2 separate problems. For such providers, `overpriced` has the
- * controls that cost too much. `reachability` has all controls, with the overpriced ones counted as successes.
+ * Separates 2 problems that one provider can have at once: it costs too much on some nodes, and fails on other nodes.
+ * `overpriced` has the controls of such providers that cost too much. `reachability` has all controls, with the `overpriced` ones set to `ok`.
  */
 export function separateOverpriced(controls: readonly Control[]): {
   readonly overpriced: readonly Control[];

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { unique } from '../../judge/result-queries.js';
 
-/** Classifies error messages by their cause, regardless of the component that returned them. */
+// Classifies error messages by their cause, regardless of the component that returned them.
 
 /** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
@@ -39,7 +39,15 @@ const CLASSES = [
 export type QuotedErrorClass = (typeof CLASSES)[number]['id'];
 
 /** Nodes return these messages for many different causes, so such a message neither supports nor contradicts a class. */
-const VAGUE_MESSAGE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
+const VAGUE_MESSAGES = [
+  /^$/,
+  /^(Internal Server Error|Connection error\.|Provider temporarily unavailable)$/,
+  /\(char \d+\)$/, // Python ends the message of a JSON syntax error with its position.
+  /^No valid JSON/,
+  /:$/, // The reason after the colon is empty.
+];
+
+const isVague = (message: string): boolean => VAGUE_MESSAGES.some((pattern) => pattern.test(message));
 
 /** Returns the error message of a response. If a node tried several providers in turn, this is the error of the last attempt. */
 export function errorTextOf({ reading: parsedResponse }: Exchange): string {
@@ -52,10 +60,10 @@ export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exe
 
 export function classifyError(text: string): QuotedErrorClass | undefined {
   const status = quotedStatusIn(text);
-  return CLASSES.find((one) => ('status' in one && one.status === status) || one.words.test(text))?.id;
+  return CLASSES.find((errorClass) => ('status' in errorClass && errorClass.status === status) || errorClass.words.test(text))?.id;
 }
 
-/** An error about a key refers to the node's API key only if a provider wrote it. Otherwise it refers to the token of the probe. */
+/** Like `classifyError`, but `api-key` counts only if a provider wrote the error. Otherwise the rejected key is this tool's own token. */
 function classOf(error: Exchange): QuotedErrorClass | undefined {
   const id = classifyError(errorTextOf(error));
   return id === 'api-key' && error.reading.author !== 'provider' ? undefined : id;
@@ -65,7 +73,7 @@ function classOf(error: Exchange): QuotedErrorClass | undefined {
 export function majorityErrorClass<Error extends Exchange>(
   errors: readonly Error[],
 ): { readonly id: QuotedErrorClass; readonly errors: readonly Error[] } | undefined {
-  const specific = errors.filter((error) => !VAGUE_MESSAGE.test(errorTextOf(error)));
+  const specific = errors.filter((error) => !isVague(errorTextOf(error)));
   const classes = specific.map(classOf);
   const hasMajority = (candidate: QuotedErrorClass | undefined): boolean =>
     classes.filter((other) => other === candidate).length > specific.length / 2;
@@ -73,5 +81,5 @@ export function majorityErrorClass<Error extends Exchange>(
   return id && { id, errors: specific.filter((_, index) => classes[index] === id) };
 }
 
-/** True for the response that a node sends after an exception that nothing caught. Only its log has the reason. */
+/** True for the response that a node sends after an uncaught exception. The reason is only in the node's log. */
 export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';

@@ -3,8 +3,8 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
-// A factor is a variable by which test cases are compared, such as `node`. A level is one of its values, such as `aisbf-2`. A suspect is a
-// factor with one level. The `cell` of a test case holds its identifying fields.
+// The diagnosis compares test cases by factors, as statistics does. For example, `node` is a factor, and `aisbf-2` is one of its levels.
+// A suspect is one level of one factor. The `cell` of a test case holds its identifying fields.
 
 /**
  * The factors whose failure rates are compared. `entry` is direct or through the balancer, and `vantage` is the machine that sent the probes.
@@ -12,17 +12,21 @@ import type { TestCase } from '../../model/test-case.js';
  */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
-/** In checks of environments, a test case's `part` is the name of an environment, except for these sub-tests. */
+/** Checks that compare environments, such as staging and production, put the environment's name in `cell.part`. These values are no such name. */
 const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly string[] = ['declared', 'strays'];
+/** Every test case depends on these factors. */
 const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
+
+/** The level of a test case for a global factor. */
+const ANY_LEVEL = '*';
 
 /** Returns the node on which the steps of a user-written test (spec) failed, if there is exactly one. The test may have begun on another node. */
 function onlyFailingNode(testCase: JudgedCase): string | undefined {
-  const [target, another] = dataStrings(testCase, 'failedOn');
-  return another === undefined && target !== 'balancer' ? target : undefined;
+  const [firstTarget, secondTarget] = dataStrings(testCase, 'failedOn');
+  return secondTarget === undefined && firstTarget !== 'balancer' ? firstTarget : undefined;
 }
 
-/** Returns the test case's levels of a factor, such as its node. There may be none, or several if a rotation can reach several providers. */
+/** Returns the test case's levels of a factor, such as its node. There may be no level, or several if a chat can reach several providers. */
 export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
   const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
@@ -46,21 +50,21 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
       return toList(dataString(testCase, 'environment') ?? (isAboutAll ? undefined : part));
     }
     default:
-      return ['*'];
+      return [ANY_LEVEL];
   }
 }
 
-/** True if the test case involves a suspect of each factor. Stores, settings and "everything" are involved in every test case. */
+/** True if the test case matches the suspects in every factor. Example: it ran on a suspected node and called a suspected provider. */
 export function involvesSuspects(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
   const factors = new Set(suspects.map((suspect) => suspect.factor));
   return [...factors].every((factor) => {
     if (GLOBAL_FACTORS.includes(factor)) return true;
-    const named = suspects.filter((suspect) => suspect.factor === factor).map((suspect) => suspect.level);
-    return levelsOf(testCase, factor).some((level) => named.includes(level));
+    const suspectedLevels = suspects.filter((suspect) => suspect.factor === factor).map((suspect) => suspect.level);
+    return levelsOf(testCase, factor).some((level) => suspectedLevels.includes(level));
   });
 }
 
-/** True if the test case has a level for each factor of the suspects. Only then is it known whether it involves them. */
+/** True if the test case has a level for each factor of the suspects. Without a node, for example, it says nothing about a suspected node. */
 export const hasFactorsOf = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
   suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
 

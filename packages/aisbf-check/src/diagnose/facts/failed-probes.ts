@@ -8,7 +8,7 @@ import { withoutSpecs } from '../specs/spec-cases.js';
 
 // Finds failed probes that no finding reports. An observation is a probe's request (`question`) with its outcome.
 
-/** True if a probe got no response, a server error, or a provider's response to a chat that is not a completion. */
+/** True if a probe got no response or a server error, or if it is a chat that reached its provider and did not complete. */
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
   if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
@@ -19,7 +19,7 @@ function isFailedProbe({ question, outcome }: Observation): boolean {
 }
 
 /** True if the suspect may have caused the failure of this probe. */
-function concerns({ factor: kind, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
+function mayHaveCaused({ factor: kind, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
   const { node, identity, provider, candidates = [], entry } = request.factors;
   const wentThroughBalancer = entry === 'balancer';
   if (kind === 'node') return node === name || wentThroughBalancer;
@@ -30,16 +30,16 @@ function concerns({ factor: kind, level: name }: Suspect, { question: request, o
 }
 
 /** True if a finding may explain any failed probe: it is no mere warning, and it blames MySQL, Redis or the whole cluster. */
-const concernsAll = ({ severity, culprits }: Finding): boolean =>
+const mayExplainAnyFailure = ({ severity, culprits }: Finding): boolean =>
   severity !== 'warning' && culprits.some(({ factor }) => factor === 'store' || factor === 'everything');
 
-/** The test of the nodes' grants writes within a read-only transaction, so this error is its expected result. */
+/** The run tests the nodes' MySQL privileges with a write in a read-only transaction. This error is the expected result. */
 const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
 
 /** True if a healthy cluster fails the probe in this way. */
 function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Observation): boolean {
   if (outcome.kind === 'unanswered') return question.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
-  // Released nodes reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
+  // Some AISBF releases reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
   return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
 }
 
@@ -49,14 +49,16 @@ const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolea
 
 /** Returns the failed probes that belong to no finding. */
 export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
-  if (findings.some(concernsAll)) return [];
+  if (findings.some(mayExplainAnyFailure)) return [];
   const failures = [...withoutSpecs(view).seen.all()].filter(
     (observation) => isFailedProbe(observation) && !isMeantToFail(view, observation),
   );
   if (failures.length === 0) return [];
   const isReported = (testCase: JudgedCase): boolean =>
     isFailedCase(testCase) || explained.has(testCase.id) || (isPassedCase(testCase) && expectsErrorStatus(view, testCase.cell.route));
-  const reported = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
+  const reportedRequestKeys = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
   const suspects = findings.flatMap(({ culprits }) => culprits);
-  return failures.filter((failure) => !reported.has(failure.question.key) && !suspects.some((suspect) => concerns(suspect, failure)));
+  return failures.filter(
+    (failure) => !reportedRequestKeys.has(failure.question.key) && !suspects.some((suspect) => mayHaveCaused(suspect, failure)),
+  );
 }

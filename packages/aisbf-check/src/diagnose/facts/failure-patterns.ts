@@ -11,10 +11,10 @@ import { failuresIn } from '../../patterns/sample.js';
 import { groupRequestsBySite, type RequestSeries } from '../../patterns/series.js';
 import type { Claim } from '../rule.js';
 
-// Finds the pattern in which requests fail, such as `always` or `outages`. A series holds the requests (`samples`) that passed one `site`.
-// A site is a list of components: a single one such as a node, or the 2 ends of a link such as a node and MySQL.
+// Finds the pattern in which requests fail, such as `always` or `outages`. The requests are first grouped into series.
+// A series holds all requests (`samples`) that passed one `site`: a component, such as a node, or a link, such as from a node to MySQL.
 
-/** The key is the run's collection of responses (`seen`), which filtered views of the same run share. */
+/** Caches the series by the run's recorded requests (`seen`), so that filtered views of the same run share one entry. */
 const seriesCache = new WeakMap<RunView['seen'], readonly RequestSeries[]>();
 
 /** Returns the requests of a run as one series for each component and link. */
@@ -41,23 +41,25 @@ const failedKeys = memoizePerObject(({ samples }: RequestSeries) => new Set(fail
 export const isBasedOnFailureIn = ({ verdict }: JudgedCase, series: RequestSeries): boolean =>
   verdict.evidence.some((key) => failedKeys(series).has(key));
 
-/** Maps each kind of component to the kind (`factor`) that it has as a suspect. */
+/** Maps each kind of component to the `factor` of its suspect. A `neighbour` is another environment, such as staging. */
 const FACTORS = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
 
 /** Returns the suspects for a series. For a link to a store only the node is a suspect, because the store serves the other nodes. */
-export const suspectsOfSeries = ({ site }: RequestSeries): readonly Suspect[] =>
-  site.filter(({ kind }, index) => index === 0 || kind !== 'store').map(({ kind, id }) => ({ factor: FACTORS[kind], level: id }));
+export function suspectsOfSeries({ site }: RequestSeries): readonly Suspect[] {
+  const suspectedComponents = site.filter(({ kind }, index) => index === 0 || kind !== 'store');
+  return suspectedComponents.map(({ kind, id }) => ({ factor: FACTORS[kind], level: id }));
+}
 
 /** True if the proposed finding blames all suspects of the series. */
 export const blamesSuspectsOf = ({ finding: { culprits } }: Claim, series: RequestSeries): boolean =>
   suspectsOfSeries(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
 
-/** Returns the pattern that a check derived from timings or contents, which failed requests cannot reveal. */
-function concludedBy(testCase: JudgedCase): PatternName | undefined {
+/** Returns the pattern that the test case's own check reported. Checks see timings and contents, so they find patterns that a series lacks. */
+function patternReportedBy(testCase: JudgedCase): PatternName | undefined {
   if (dataString(testCase, 'pattern') === 'size') return 'by-size';
   if (dataString(testCase, 'pattern') === 'workers' && dataString(testCase, 'differsIn') !== 'errors') return 'by-worker';
-  const named = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
-  return PATTERN_NAMES.find((name) => name === named) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
+  const reportedName = dataString(testCase, 'delay') ?? dataString(testCase, 'failurePattern');
+  return PATTERN_NAMES.find((name) => name === reportedName) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
 }
 
 /** A sentence about a pattern is worth showing only with this many failures. */
@@ -70,10 +72,10 @@ export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const { finding } = claim;
   const cases = casesWithIds(view, claim.explains);
   const failedCases = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
-  const concluded = failedCases.flatMap((testCase) => concludedBy(testCase) ?? []);
-  // A pattern that the checks themselves found wins, if at least half of the failures have one.
-  if (concluded[0] !== undefined && concluded.length >= failedCases.length / 2)
-    return { ...claim, finding: { ...finding, pattern: concluded[0] } };
+  const reportedPatterns = failedCases.flatMap((testCase) => patternReportedBy(testCase) ?? []);
+  // If checks reported a pattern for at least half of the failures, the first reported pattern is used.
+  if (reportedPatterns[0] !== undefined && reportedPatterns.length >= failedCases.length / 2)
+    return { ...claim, finding: { ...finding, pattern: reportedPatterns[0] } };
   const blamesWholeCluster = finding.culprits.every(({ factor }) => factor === 'everything');
   const isAtSuspects = (candidate: RequestSeries): boolean =>
     blamesWholeCluster ? candidate.site.at(-1)?.kind === 'node' : blamesSuspectsOf(claim, candidate);
@@ -85,10 +87,11 @@ export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const series = link ?? maxBy(relevantSeries, (candidate) => failedKeys(candidate).size);
   const detected = series && patternOfSeries(series);
   if (series === undefined || detected === undefined) return claim;
-  // The parts of a merged run have separate clocks, so patterns over time are not reliable there.
-  const pattern = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(detected.pattern) ? detected.pattern : 'some';
-  const failures = failuresIn(series.samples).length;
+  // A merged run combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
+  const isReliable = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(detected.pattern);
+  const pattern = isReliable ? detected.pattern : 'some';
+  const failureCount = failuresIn(series.samples).length;
   const fact = describeFailures(series, detected);
-  const isWorthStating = pattern === detected.pattern && pattern !== 'always' && failures >= MIN_FAILURES_TO_DESCRIBE;
+  const isWorthStating = pattern === detected.pattern && pattern !== 'always' && failureCount >= MIN_FAILURES_TO_DESCRIBE;
   return { ...claim, finding: { ...finding, facts: isWorthStating ? [...finding.facts, fact] : finding.facts, pattern } };
 }

@@ -14,12 +14,12 @@ export type FailureScope =
 /** Finds a property that all failing requests have and no other request has. */
 export function scopeOfErrors(errors: readonly ExchangeWithResponse[], all: readonly ExchangeWithResponse[]): FailureScope | undefined {
   const failing = new Set(errors);
-  const others = all.filter((exchange) => !failing.has(exchange));
-  if (errors.length < 2 || others.length === 0) return undefined;
+  const successes = all.filter((exchange) => !failing.has(exchange));
+  if (errors.length < 2 || successes.length === 0) return undefined;
   // Returns the value of a property if all errors share that value and no other request has it.
   const exclusiveValue = <T>(read: (request: ExchangeWithResponse['request']) => T): T | undefined => {
-    const [value, another] = unique(errors.map(({ request }) => read(request)));
-    return another === undefined && !others.some(({ request }) => read(request) === value) ? value : undefined;
+    const [value, secondValue] = unique(errors.map(({ request }) => read(request)));
+    return secondValue === undefined && !successes.some(({ request }) => read(request) === value) ? value : undefined;
   };
   const method = exclusiveValue((request) => request.method);
   if (method !== undefined) return { by: 'method', method };
@@ -32,9 +32,9 @@ export function scopeOfErrors(errors: readonly ExchangeWithResponse[], all: read
 /** Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed. */
 export function scopeOfChats(view: RunView, chats: readonly JudgedCase[]): FailureScope | undefined {
   const exchangesOf = (cases: readonly JudgedCase[]) => cases.flatMap((testCase) => decisiveExchange(view, testCase) ?? []);
-  const [errors, others] = [exchangesOf(chats.filter(isFailedCase)), exchangesOf(chats.filter(isPassedCase))];
-  if (errors.length === 0 || others.length === 0) return undefined;
-  return scopeOfErrors(errors, others) ?? { by: 'chance', failed: errors.length, of: errors.length + others.length };
+  const [errors, successes] = [exchangesOf(chats.filter(isFailedCase)), exchangesOf(chats.filter(isPassedCase))];
+  if (errors.length === 0 || successes.length === 0) return undefined;
+  return scopeOfErrors(errors, successes) ?? { by: 'chance', failed: errors.length, of: errors.length + successes.length };
 }
 
 export const failsOnlyStreams = (scope: FailureScope | undefined): boolean => scope?.by === 'streaming' && scope.isStream;

@@ -6,12 +6,10 @@ import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
 
-/**
- * These functions help to find who produced a response: a node, or a gateway (balancer or proxy) in front of it. An error that a gateway
- * produces is no failure of a node, an identity, a route or a provider.
- */
+// Helps to find who produced a response: a node, or a gateway (balancer or proxy) in front of the node.
+// A gateway's own error must not be blamed on a node, an identity, a route or a provider.
 
-/** Returns the HTTP exchanges that have a response, and whose kind of request lets us tell who produced that response. */
+/** Returns the HTTP exchanges with a response. Some kinds of request never show who produced the response, and these are left out. */
 const attributableExchanges = (observations: Iterable<Observation>): readonly ExchangeWithResponse[] =>
   httpExchanges(observations)
     .filter(hasResponse)
@@ -34,7 +32,7 @@ export function decisiveExchange(view: RunView, { verdict: { evidence } }: Judge
   return observation === undefined ? undefined : attributableExchanges([observation])[0];
 }
 
-/** True if a gateway produced all deciding responses whose origin is known, and there is at least one. */
+/** True if gateways produced the responses of these test cases. Responses of unknown origin are ignored, but at least 1 must be known. */
 export function areMadeByGateway(cases: readonly JudgedCase[]): boolean {
   // The `basis` of a test case sums up the responses behind its result.
   const withStatus = cases.map(({ basis }) => basis).filter((basis) => basis?.status !== undefined);

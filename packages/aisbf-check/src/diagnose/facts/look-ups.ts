@@ -44,11 +44,11 @@ const DATABASE_CHECKS: readonly CheckId[] = [
   'dashboard-session',
 ];
 
-/** True if the node must read its database: for a token that is not in its own file, or for something that a user has saved. */
-const needsDatabase = (view: RunView, { cell }: JudgedCase): boolean =>
-  DATABASE_CHECKS.some((id) => id === cell.check) ||
-  isUser(view, cell.identity) ||
-  (cell.identity === undefined && cell.part?.startsWith('wrong-token') === true);
+/** True if the node must read its database. A node finds only global tokens in its own file, so it looks up users' tokens and wrong tokens. */
+function needsDatabase(view: RunView, { cell }: JudgedCase): boolean {
+  const sendsWrongToken = cell.identity === undefined && cell.part?.startsWith('wrong-token') === true;
+  return DATABASE_CHECKS.some((id) => id === cell.check) || isUser(view, cell.identity) || sendsWrongToken;
+}
 
 /** Returns the failed test cases, on any node, that need the database. */
 export const failedDatabaseLookups = (view: RunView): readonly JudgedCase[] =>
@@ -56,7 +56,7 @@ export const failedDatabaseLookups = (view: RunView): readonly JudgedCase[] =>
 
 /**
  * Returns all test cases that a failing database explains: failed lookups, blocked test cases, and other slow requests to the same nodes.
- * Released nodes also read the database for listings, and serve nothing else while they wait.
+ * Slow requests count because AISBF also reads the database for listings, and serves nothing else while it waits.
  */
 export function effectsOfFailingDatabase(view: RunView): readonly JudgedCase[] {
   const failing = failedDatabaseLookups(view);
@@ -75,7 +75,7 @@ export function effectsOfFailingDatabase(view: RunView): readonly JudgedCase[] {
   ];
 }
 
-/** Like the function above, but returns nothing unless a lookup has failed. */
+/** Like {@link effectsOfFailingDatabase}, but returns nothing unless a lookup has failed. */
 export const effectsOfFailedDbLookups = (view: RunView): readonly JudgedCase[] =>
   failedDatabaseLookups(view).length === 0 ? [] : effectsOfFailingDatabase(view);
 
@@ -90,7 +90,7 @@ export const cacheCasesBlockedByRedis = (view: RunView): readonly JudgedCase[] =
 /** Returns the store that did not respond to a test case. */
 export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
-  // The failed setting, such as `mysql.url`, is the best sign, because a cache check may read the database first.
+  // The name of the failed setting, such as `mysql.url`, is more reliable than the check: a check of Redis may read MySQL first.
   const storeOfSetting = dataString(testCase, 'setting')?.split('.')[0];
   const testsRedis = isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis';
   return storeOfSetting ?? (testsRedis ? 'redis' : 'mysql');
@@ -103,47 +103,47 @@ const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
       .map((testCase) => testCase.cell.node),
   );
 
-/** Returns the nodes whose failures a shared store can explain. A node that never responded while another one is healthy is excluded. */
-const dependentNodes = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
+/** Returns the nodes whose failures a shared store can explain. If some node is healthy, the nodes that never responded are left out. */
+const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string | undefined> => {
   if (healthyNodes(view).size === 0) return new Set(probedNodesOf(view));
   const unresponsive = unresponsiveTargets(view.seen);
   return new Set(probedNodesOf(view).filter((node) => !unresponsive.has(`node ${node}`)));
 });
 
-const dependentCases = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter(({ cell: { node } }) => node === undefined || dependentNodes(view).has(node));
+const casesStoreMayAffect = (view: RunView): readonly JudgedCase[] =>
+  view.cells.filter(({ cell: { node } }) => node === undefined || nodesStoreMayAffect(view).has(node));
 
 /**
- * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store. If all nodes are slow, every late test
- * case counts, because a waiting node may not even serve `/health`. Otherwise only the late chats on healthy nodes count.
+ * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store.
+ * If every node has a delayed test case, all delayed test cases count, because a waiting node may not even serve `/health`.
+ * Otherwise only the delayed chats on healthy nodes count.
  */
 export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
-  const late = dependentCases(view).filter(
+  const delayed = casesStoreMayAffect(view).filter(
     (testCase) => isSlowOrTimedOut(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'),
   );
-  const nodes = new Set(late.map((testCase) => testCase.cell.node));
-  if ([...dependentNodes(view)].every((node) => nodes.has(node))) return late;
+  const delayedNodes = new Set(delayed.map((testCase) => testCase.cell.node));
+  if ([...nodesStoreMayAffect(view)].every((node) => delayedNodes.has(node))) return delayed;
   const healthy = healthyNodes(view);
-  return late.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
+  return delayed.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
 }
 
 /** Like {@link casesDelayedByStore}, but adds the test cases that were blocked because chats got no response. */
 export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
-  const late = casesDelayedByStore(view);
-  return late.some(isChat)
-    ? [
-        ...late,
-        ...dependentCases(view).filter((testCase) => isBlockedByOtherFailure(testCase) || dataString(testCase, 'chat') === 'no-answer'),
-      ]
-    : late;
+  const delayed = casesDelayedByStore(view);
+  if (!delayed.some(isChat)) return delayed;
+  const blocked = casesStoreMayAffect(view).filter(
+    (testCase) => isBlockedByOtherFailure(testCase) || dataString(testCase, 'chat') === 'no-answer',
+  );
+  return [...delayed, ...blocked];
 }
 
-/** Returns the failed and blocked test cases of users, if none passed. Without MySQL a node returns 500 to users and to nobody else. */
+/** Returns the failed and blocked test cases of users, if none passed. Without MySQL, only requests with a user's token get HTTP 500. */
 export function userCasesIfNonePassed(view: RunView): readonly JudgedCase[] {
-  // The tool reads a user's row directly from MySQL, so that test case is no evidence about the nodes.
-  const users = view.cells.filter((testCase) => isUser(view, testCase.cell.identity) && testCase.cell.part !== 'row');
-  if (users.some(isPassedCase)) return [];
-  return users.filter(
+  // The sub-test `row` reads a user's row directly from MySQL, so it is no evidence about the nodes.
+  const userCases = view.cells.filter((testCase) => isUser(view, testCase.cell.identity) && testCase.cell.part !== 'row');
+  if (userCases.some(isPassedCase)) return [];
+  return userCases.filter(
     (testCase) => failedWith(testCase, 'internal-error', 'unexpected-status', 'no-answer') || isBlockedByOtherFailure(testCase),
   );
 }
@@ -154,9 +154,9 @@ export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean
   if (testCase.cell.node === undefined || !isError(testCase)) return false;
   const { byCheck, byToken } = neededStores(view, testCase);
   if (![...byCheck, ...byToken].includes('mysql')) return false;
-  const same = casesWithIds(
+  const sameCaseOnEachNode = casesWithIds(
     view,
     probedNodesOf(view).map((node) => caseId({ ...testCase.cell, node })),
   );
-  return same.every(isError);
+  return sameCaseOnEachNode.every(isError);
 }

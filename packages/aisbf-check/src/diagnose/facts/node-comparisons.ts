@@ -20,14 +20,14 @@ import { areNodeSpecificFailures } from './partial-failures.js';
 // Compares the results of the same test case across nodes. "Direct" means sent to a node's own address, and not through the balancer.
 
 /** Returns a key that is equal for test cases that send the same request, whatever their node. */
-const requestOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
+const requestKeyOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
 const directByRequest = memoizePerObject((view: RunView) =>
-  groupedBy(view.cells, (testCase) => (isDirect(testCase) ? requestOf(testCase) : undefined)),
+  groupedBy(view.cells, (testCase) => (isDirect(testCase) ? requestKeyOf(testCase) : undefined)),
 );
 
 export const sameCaseOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  isChat(testCase) ? sameChatOnEachNode(view, testCase) : (directByRequest(view).get(requestOf(testCase)) ?? []);
+  isChat(testCase) ? sameChatOnEachNode(view, testCase) : (directByRequest(view).get(requestKeyOf(testCase)) ?? []);
 
 export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean => sameCaseOnEachNode(view, testCase).some(isPassedCase);
 
@@ -36,17 +36,17 @@ export const passesOnEveryNode = (view: RunView, testCase: JudgedCase): boolean 
 
 /** True if the same test case passes on more than half of the nodes. Nodes that do not check tokens are not counted. */
 export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
-  const votes = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
-  return 2 * votes.filter(isPassedCase).length > votes.length;
+  const countedCases = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
+  return 2 * countedCases.filter(isPassedCase).length > countedCases.length;
 }
 
-/** True if the test case failed in every attempt or, if it was not repeated, on every node of a cluster with several. */
+/** True if the test case failed in every attempt. If it was not repeated, it must have failed on every node, and on at least 2. */
 export const failsRepeatedly = (view: RunView, testCase: JudgedCase): boolean =>
   testCase.attempts === undefined
     ? probedNodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(isFailedCase)
     : testCase.attempts.failed === testCase.attempts.of;
 
-/** True if the test case fails in the same way directly: on the node that served it, or on any node if that is unknown. */
+/** True if a test case through the balancer also fails directly, with the same code. If its serving node is known, only that node counts. */
 export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
   const servingNode = servingNodeOf(testCase);
   const mayHaveServed = (direct: JudgedCase): boolean => servingNode === undefined || servingNode === direct.cell.node;

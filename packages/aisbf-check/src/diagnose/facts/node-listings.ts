@@ -18,11 +18,11 @@ export interface ConfigItem {
 /** The configuration that one node listed. If the node did not serve a listing, that listing is empty here. */
 export interface NodeListings {
   readonly node: string;
-  /** The ids on its public page. Undefined if it did not serve the page. */
+  /** The ids that the node lists at `GET /`. Undefined if the node did not serve that page. */
   readonly ids: Readonly<Record<ConfigItem['kind'], readonly string[]>> | undefined;
   readonly rotations: ReturnType<Contract['rotationsOf']>;
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
-  /** Whether a rotation or autoselect has no member to serve a chat, by {@link itemName}. Undefined if the run does not show that. */
+  /** Maps the {@link itemName} of each rotation and autoselect to whether it lacks members. The value is undefined if that is unknown. */
   readonly isEmpty: ReadonlyMap<string, boolean | undefined>;
 }
 
@@ -42,7 +42,10 @@ export function jsonFrom(view: RunView, node: string, path: string): unknown {
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }
 
-/** True if a rotation that is listed without models really has no providers. Its configuration decides, or else its chats. Undefined if unknown. */
+/**
+ * A node may list a rotation without models although the rotation has providers. Returns whether such a rotation is really empty.
+ * The rotation's configuration decides. If the run did not read the configuration, the results of chats decide. Undefined means unknown.
+ */
 function isEmptyRotation(view: RunView, node: string, rotation: string): boolean | undefined {
   const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
   if (byConfiguration !== undefined) return byConfiguration;
@@ -60,22 +63,18 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   const rotationsJson = jsonFrom(view, node, contract.endpoints.rotations.path);
   const rotations = contract.rotationsOf(rotationsJson);
   const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
-  const listedEmpty = new Map(rotationsListedEmpty(rotations).map((id) => [id, isEmptyRotation(view, node, id)]));
-  // Whether an autoselect is empty depends on its rotations, and for some rotations that is unknown.
-  const surelyEmpty = emptyAutoselects(
-    autoselects,
-    [...listedEmpty.keys()].filter((id) => listedEmpty.get(id) === true),
-  );
-  const possiblyEmpty = emptyAutoselects(
-    autoselects,
-    [...listedEmpty.keys()].filter((id) => listedEmpty.get(id) !== false),
-  );
+  // This map has only the rotations that are listed without models.
+  const isReallyEmpty = new Map(rotationsListedEmpty(rotations).map((id) => [id, isEmptyRotation(view, node, id)]));
+  const surelyEmptyRotations = [...isReallyEmpty.keys()].filter((id) => isReallyEmpty.get(id) === true);
+  const possiblyEmptyRotations = [...isReallyEmpty.keys()].filter((id) => isReallyEmpty.get(id) !== false);
+  const surelyEmptyAutoselects = emptyAutoselects(autoselects, surelyEmptyRotations);
+  const possiblyEmptyAutoselects = emptyAutoselects(autoselects, possiblyEmptyRotations);
   const isEmpty = new Map<string, boolean | undefined>();
-  for (const id of rotations.keys()) isEmpty.set(itemName({ kind: 'rotation', id }), listedEmpty.has(id) ? listedEmpty.get(id) : false);
+  for (const id of rotations.keys()) isEmpty.set(itemName({ kind: 'rotation', id }), isReallyEmpty.has(id) ? isReallyEmpty.get(id) : false);
   for (const id of autoselects.keys()) {
-    const isUndecided = possiblyEmpty.includes(id) || rotationsJson === undefined;
+    const isUndecided = possiblyEmptyAutoselects.includes(id) || rotationsJson === undefined;
     const name = itemName({ kind: 'autoselect', id });
-    if (surelyEmpty.includes(id)) isEmpty.set(name, true);
+    if (surelyEmptyAutoselects.includes(id)) isEmpty.set(name, true);
     else isEmpty.set(name, isUndecided ? undefined : false);
   }
   return {
@@ -101,7 +100,7 @@ export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' 
   return item.kind === 'provider' ? 'usable' : 'listed';
 }
 
-/** Returns the kinds of item that are absent from the public page of every node that served it. */
+/** Returns the kinds of item, such as `rotation`, of which no node lists any at `GET /`. */
 export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][] {
   const pages = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   const kinds = ['provider', 'rotation', 'autoselect'] as const;

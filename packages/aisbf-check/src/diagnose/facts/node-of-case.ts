@@ -6,7 +6,7 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failurePatternAt, requestSeriesOfComponent } from './failure-patterns.js';
 import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, nodesWithoutAuth, unreachableNodes } from './node-states.js';
 
-/** These predicates describe the state of the node that a test case was sent to. */
+// These predicates describe the state of the node that a test case was sent to.
 
 const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
@@ -16,7 +16,7 @@ export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length
 
 export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
 
-/** An open node accepts callers without a valid token. */
+/** True if the node accepts callers without a valid token. */
 export const isOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), testCase);
 
 export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
@@ -27,11 +27,11 @@ export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => 
 /** True if the node is proven to use another database than the declared one. */
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 
-/** Returns the nodes that stopped responding at their own address. Only direct requests count, because the balancer may still reach such a node. */
+/** Returns the nodes that stopped responding at their own address. Requests through the balancer are ignored: they may still reach the node. */
 const nodesStoppedDirectly = memoizePerObject((view: RunView): ReadonlySet<string> => {
-  const directSamples = (node: string) =>
+  const directRequestsTo = (node: string) =>
     requestSeriesOfComponent(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];
-  return new Set(probedNodesOf(view).filter((node) => failurePatternOf(directSamples(node))?.pattern === 'stopped'));
+  return new Set(probedNodesOf(view).filter((node) => failurePatternOf(directRequestsTo(node))?.pattern === 'stopped'));
 });
 
 /** Returns the pattern in which requests to the node fail, if there is one. */

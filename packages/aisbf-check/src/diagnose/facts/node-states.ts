@@ -16,8 +16,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
 
-// Classifies nodes by their state, such as unreachable or open to anyone. All diagnosis rules share these classes, so that one cause is not
-// reported twice. A test case has its identifying fields in `cell` and its result in `verdict`.
+// Classifies nodes by their state, such as unreachable or without authentication. All diagnosis rules share these classes, so that one cause
+// is not reported twice. A test case has its identifying fields in `cell` and its result in `verdict`.
 
 /** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
 export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
@@ -25,13 +25,13 @@ export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
 
 /** Returns the nodes that never responded: the health probe got no response, nothing passed, and every failure is a missing response. */
 export const unreachableNodes = memoizePerObject((view: RunView): ReadonlySet<string> => {
-  const silent = probedNodesOf(view).filter((node) => {
+  const unreachable = probedNodesOf(view).filter((node) => {
     const cases = directCasesOn(view, node).filter(showsWhetherNodeResponds);
     const healthGotNoResponse = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
     const failures = cases.filter((testCase) => testCase.verdict.status === 'fail');
     return healthGotNoResponse && !cases.some(isPassedCase) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
   });
-  return new Set(silent);
+  return new Set(unreachable);
 });
 
 /** True if the node accepted the connection and the request, but did not respond in time. */
@@ -45,14 +45,17 @@ export const unauthenticatedCases = (view: RunView): readonly JudgedCase[] =>
 /** True if the test case requests `/health`, which a proxy or a patch may leave open while everything else needs a token. */
 const probesHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => key.startsWith('GET /health '));
 
-/** Returns the nodes that accept callers without a valid token. An open `/health` counts only if nothing else was tested. */
+/** True if the node accepted a request that it must reject. */
+const wasWronglyAccepted = (testCase: JudgedCase): boolean => failedWith(testCase, 'let-in');
+
+/** Returns the nodes that accept callers without a valid token. Requests for `/health` count only if nothing else was tested. */
 export const nodesWithoutAuth = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const cases = unauthenticatedCases(view);
   const onlyHealthWasTested = cases.every(probesHealth);
-  const wronglyAccepted = cases.filter((testCase) => failedWith(testCase, 'let-in') && (onlyHealthWasTested || !probesHealth(testCase)));
-  // Probes without a valid token are sent last, so a run may lack them. A node is therefore also open if it says that authentication is off
-  // and accepts a forbidden caller.
-  const acceptsForbiddenCaller = (node = ''): boolean => directCasesOn(view, node).some((testCase) => failedWith(testCase, 'let-in'));
+  const wronglyAccepted = cases.filter((testCase) => wasWronglyAccepted(testCase) && (onlyHealthWasTested || !probesHealth(testCase)));
+  // Requests without a valid token are sent last, so a run may lack them. A node therefore also counts if it says that authentication is
+  // off and accepts a forbidden caller.
+  const acceptsForbiddenCaller = (node = ''): boolean => directCasesOn(view, node).some(wasWronglyAccepted);
   const reportsAuthDisabled = tokenAcceptanceCases(view).filter(
     (testCase) => dataString(testCase, 'refusal') === 'authentication-off' && acceptsForbiddenCaller(testCase.cell.node),
   );
@@ -69,9 +72,9 @@ export const nodesOnOtherDatabase = memoizePerObject((view: RunView): ReadonlySe
 
 /** Returns the nodes whose responses are evidence about tokens: they are reachable, and they check tokens. */
 export const nodesWithAuthSignal = memoizePerObject((view: RunView): readonly string[] => {
-  const silent = unreachableNodes(view);
-  const open = nodesWithoutAuth(view);
-  return probedNodesOf(view).filter((node) => !silent.has(node) && !open.has(node));
+  const unreachable = unreachableNodes(view);
+  const withoutAuth = nodesWithoutAuth(view);
+  return probedNodesOf(view).filter((node) => !unreachable.has(node) && !withoutAuth.has(node));
 });
 
 /** Returns the identities that at least one token-checking node accepts. */
@@ -83,6 +86,7 @@ export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<
   return new Set(accepted.flatMap((testCase) => testCase.cell.identity ?? []));
 });
 
+/** The result codes of a chat that got an error or an unusable response. `garbage` is a malformed response. */
 const BROKEN_CHAT_CODES = [
   'internal-error',
   'gateway-error',
@@ -94,25 +98,25 @@ const BROKEN_CHAT_CODES = [
 ] as const;
 
 /**
- * Returns the nodes that pass the health check but complete no chat, and fail for several providers that work on other nodes. One provider
- * is enough if every failure is an unhandled exception of the node.
+ * Returns the nodes that pass the health check but complete no chat. To rule out a broken provider, a node must fail with at least 2
+ * providers that work on other nodes. If every failure is an unhandled exception of the node, 1 such provider is enough.
  */
 export const nodesFailingEveryChat = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const failing = probedNodesOf(view).filter((node) => {
     const chats = directChatsOn(view, node);
-    const broken = chats.filter((testCase) => failedWith(testCase, ...BROKEN_CHAT_CODES));
-    if (broken.length === 0 || chats.some(isPassedCase)) return false;
+    const failedChats = chats.filter((testCase) => failedWith(testCase, ...BROKEN_CHAT_CODES));
+    if (failedChats.length === 0 || chats.some(isPassedCase)) return false;
     if (!healthCases(view).some((testCase) => testCase.cell.node === node && isPassedCase(testCase))) return false;
-    const passingElsewhere = broken.filter((testCase) => sameChatOnEachNode(view, testCase).some(isPassedCase));
+    const passingElsewhere = failedChats.filter((testCase) => sameChatOnEachNode(view, testCase).some(isPassedCase));
     const providers = new Set(
       passingElsewhere.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`),
     );
-    return providers.size > 1 || (providers.size === 1 && broken.every((testCase) => failedWith(testCase, 'internal-error')));
+    return providers.size > 1 || (providers.size === 1 && failedChats.every((testCase) => failedWith(testCase, 'internal-error')));
   });
   return new Set(failing);
 });
 
-/** Returns the unreachable and the failing nodes. Their results are evidence only about themselves. */
+/** Returns the nodes that are unreachable or fail every chat. Their results say nothing about providers, tokens or other nodes. */
 export const brokenNodes = memoizePerObject(
   (view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...nodesFailingEveryChat(view)]),
 );

@@ -22,7 +22,7 @@ const CHANGE_CHECKS: readonly CheckId[] = ['revocation', 'config-convergence'];
 
 const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase, 'unknown-token');
 
-/** True if the test case used a user's token. In the `consistency` check, the declared comparison names that identity in its field `as`. */
+/** True if the test case used a user's token. A test case of the `consistency` check takes its identity from `as` in the cluster file. */
 const isSentAsUser = (view: RunView, testCase: JudgedCase): boolean => {
   const { identity, part: comparisonId } = testCase.cell;
   const comparison = view.ctx.cluster.consistency.find(({ id }) => id === comparisonId);
@@ -38,19 +38,22 @@ export const isUserTokenUnknown = (view: RunView, testCase: JudgedCase): boolean
 const isChatRefused = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
 
+/** A dashboard login writes to the database. A read-only replica rejects the write, and the node then returns an error. */
+const isFailedOrBlockedLogin = (testCase: JudgedCase): boolean =>
+  isOfCheck(testCase, 'dashboard-session') &&
+  (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase));
+
 /** True if the test case is one that goes wrong when its node uses a database other than the declared one. */
 export const isEffectOfOtherDatabase = (view: RunView, testCase: JudgedCase): boolean =>
   ['shared-database', 'migration-level', ...CHANGE_CHECKS].includes(testCase.cell.check) ||
-  // A login writes to the database. A replica rejects the write, and released nodes then return an error.
-  (isOfCheck(testCase, 'dashboard-session') &&
-    (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase))) ||
+  isFailedOrBlockedLogin(testCase) ||
   isUserTokenUnknown(view, testCase) ||
   isChatRefused(testCase) ||
   (isSentAsUser(view, testCase) && isBlockedByOtherFailure(testCase));
 
 /**
- * Returns the probes of user tokens, if every node that checks tokens rejects the tokens of all users (at least 2) as unknown.
- * The set is empty if other results already show which database the nodes use.
+ * Returns the test cases that try the users' tokens, if all of them failed as "unknown token" and there are at least 2 users.
+ * Returns an empty set otherwise, and also if other results already show which database the nodes use.
  */
 export const probesIfAllUsersUnknown = memoizePerObject((view: RunView): ReadonlySet<JudgedCase> => {
   const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));

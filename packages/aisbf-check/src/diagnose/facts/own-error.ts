@@ -12,8 +12,8 @@ function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
 const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider === undefined && factors.candidates === undefined;
 
 /**
- * True if the errors of a node's chats over this provider are the node's own: it returns the same errors to requests that need no provider.
- * Such errors are no evidence that the node cannot reach the provider.
+ * True if the node itself, and not the provider, causes the errors of its chats with this provider.
+ * The proof is that the node returns the same errors to requests that need no provider.
  */
 export function isOwnError(view: RunView, node: string, provider: string): boolean {
   const errorsWithoutProvider = new Set(

@@ -28,27 +28,30 @@ export function failsRegardlessOfRequest(view: RunView, node: string, example: J
   const nodeCases = directCasesOn(view, node);
   if (isClientRateLimited(example)) return nodeCases.some(isClientRateLimited);
   const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, example));
-  // A failure of a request that is no chat involves no provider. Slow chats count too, if the node passes no latency test.
-  const isNeverInTime =
+  const failsWithoutProvider = sameFailures.some((testCase) => !isChat(testCase));
+  const isAlwaysSlow =
     failedWith(example, 'too-slow') && !nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && isPassedCase(testCase));
-  return sameFailures.some((testCase) => isNeverInTime || !isChat(testCase));
+  return failsWithoutProvider || (isAlwaysSlow && sameFailures.length > 0);
 }
 
+/** Counts the providers of these chats. A chat without a known provider counts by its route. */
 const countProviders = (chats: readonly JudgedCase[]): number =>
   unique(chats.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`)).length;
 
 /** True if these failures of one node are specific to that node. Failed chats are compared with the same chats on other working nodes. */
 export function areNodeSpecificFailures(view: RunView, failures: readonly JudgedCase[]): boolean {
   const chats = failures.filter(isChat);
-  const [first] = chats;
-  if (first === undefined) return true;
-  const others = probedNodesOf(view).filter((node) => node !== first.cell.node && !brokenNodes(view).has(node));
-  // Controls are the nodes to compare with. A node that has the same failure for every kind of request is not suitable.
-  const controls = new Set(others.filter((node) => !failsRegardlessOfRequest(view, node, first)));
-  const controlChats = chats.flatMap((testCase) => sameChatOnEachNode(view, testCase)).filter(({ cell }) => controls.has(cell.node ?? ''));
-  if (controlChats.some((chat) => failsWithSameCode(chat, first))) return false;
-  // If some nodes were unsuitable, a chat must pass on a control to show that the failure is not cluster-wide.
-  if (controls.size < others.length && !controlChats.some(isPassedCase)) return false;
+  const [example] = chats;
+  if (example === undefined) return true;
+  const otherNodes = probedNodesOf(view).filter((node) => node !== example.cell.node && !brokenNodes(view).has(node));
+  // A node that fails in this way for every kind of request is useless for the comparison.
+  const comparableNodes = new Set(otherNodes.filter((node) => !failsRegardlessOfRequest(view, node, example)));
+  const comparableChats = chats
+    .flatMap((testCase) => sameChatOnEachNode(view, testCase))
+    .filter(({ cell }) => comparableNodes.has(cell.node ?? ''));
+  if (comparableChats.some((chat) => failsWithSameCode(chat, example))) return false;
+  // If some nodes were left out, the failure may be cluster-wide. A chat must then pass on a comparable node.
+  if (comparableNodes.size < otherNodes.length && !comparableChats.some(isPassedCase)) return false;
   // If only the chats of one of several providers fail, that provider may be the cause.
   const hasFailuresBesidesChats = failures.length > chats.length;
   return countProviders(chats) > 1 || countProviders(directChats(view)) === 1 || hasFailuresBesidesChats;
@@ -58,15 +61,16 @@ export function areNodeSpecificFailures(view: RunView, failures: readonly Judged
 export const requestEndTimesOf = (view: RunView, { verdict }: JudgedCase): readonly number[] =>
   verdict.evidence.flatMap((key) => view.seen.get(key) ?? []).map(({ atMs, durationMs }) => atMs + durationMs);
 
-/** A node that goes down stays down for at least this long. */
+/** An outage of a node is assumed to last at least this long. */
 const MIN_OUTAGE_MS = 500;
 
 /** True if an outage of the node may have truncated the response: the node served no request right afterwards. */
 export function isCutByOutage(view: RunView, testCase: JudgedCase, node = ''): boolean {
   const endMs = decisiveExchange(view, testCase)?.toMs;
-  const outage = directCasesOn(view, node).find((one) => dataString(one, 'pattern') === 'outages');
-  if (endMs === undefined || outage === undefined) return false;
-  // The node must stay silent for the minimum outage, or until the next request of the outage's test case ends.
-  const untilMs = Math.min(endMs + MIN_OUTAGE_MS, ...requestEndTimesOf(view, outage).filter((ms) => ms >= endMs));
-  return !exchangesWith(view, node).some(({ fromMs, toMs }) => fromMs >= endMs && toMs <= untilMs);
+  const outageCase = directCasesOn(view, node).find((nodeCase) => dataString(nodeCase, 'pattern') === 'outages');
+  if (endMs === undefined || outageCase === undefined) return false;
+  // The node must stay silent for MIN_OUTAGE_MS. The period is shorter if a request of `outageCase` ends earlier.
+  const laterEndTimesMs = requestEndTimesOf(view, outageCase).filter((ms) => ms >= endMs);
+  const silentUntilMs = Math.min(endMs + MIN_OUTAGE_MS, ...laterEndTimesMs);
+  return !exchangesWith(view, node).some(({ fromMs, toMs }) => fromMs >= endMs && toMs <= silentUntilMs);
 }

@@ -9,7 +9,10 @@ import { brokenNodes } from './node-states.js';
 
 // Collects the direct chats with each AI provider, and finds the cause that their errors name. The `reading` of a call is its parsed response.
 
-/** True for a chat that names one provider. A stream may also break after the node, so it counts only if it quotes the provider's status. */
+/**
+ * True for a chat that is addressed to one provider. A streamed chat can also break between the node and this tool, so it counts only if
+ * its error quotes an HTTP status of the provider.
+ */
 function isDirectCall(call: ExchangeWithResponse): boolean {
   const { chat } = call.request;
   return chat?.kind === 'direct' && (chat.stream === undefined || providerStatusOf(call) > 0);
@@ -68,6 +71,6 @@ export const modelsOf = (calls: readonly ExchangeWithResponse[]): readonly strin
 /** True if a user has configured this provider. It is then a row in MySQL, and no entry of the nodes' providers.json. */
 export const isUsersProvider = ({ ctx: { cluster, contract } }: RunView, provider: string): boolean =>
   cluster.routes.some(({ model }) => {
-    const named = contract.parseModel(model);
-    return named?.kind === 'user-provider' && named.id === provider;
+    const target = contract.parseModel(model);
+    return target?.kind === 'user-provider' && target.id === provider;
   });

@@ -4,8 +4,9 @@ import { isBlockedByOtherFailure } from './consequences.js';
 import { isProviderCode } from './controls.js';
 
 /**
- * True if a cache or database test lacked the completed chat that it needs: the chat failed, or was skipped to avoid a provider cooldown.
- * @param node the node that the failure is limited to, if any. A `prefix-isolation` test counts only without such a limit.
+ * True if a cache or database test needs a completed chat and got none. Either the chat failed, or the run skipped it because one more
+ * failure would make the node pause the provider (cooldown).
+ * @param node is set if the provider fails on this node only. A `prefix-isolation` test does not count then.
  */
 function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: string | undefined): boolean {
   const wasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
@@ -13,7 +14,10 @@ function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: str
   return isOfCheck(testCase, 'shared-cache', 'shared-database') || (node === undefined && isOfCheck(testCase, 'prefix-isolation'));
 }
 
-/** Returns the test cases that a provider's failure explains, optionally on one node: failed or skipped chats, and those that needed a chat. */
+/**
+ * Returns the test cases that a provider's failure explains: its failed or skipped chats, and the tests that needed a chat.
+ * @param node is set if the provider fails on this node only
+ */
 export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const servingNode = servingNodeOf(testCase);
@@ -25,7 +29,8 @@ export function casesExplainedByProvider(view: RunView, provider: string, node?:
     const hasChatFailed = testCase.verdict.status === 'unknown' && chatProblem !== undefined && chatProblem !== 'refused';
     if (providers.length === 0) return lacksCompletion(testCase, hasChatFailed, node);
     if (!providers.includes(provider)) return false;
-    if (isFailedCase(testCase)) return isProviderCode(testCase.verdict.code) && dataString(testCase, 'by') !== 'client';
+    const wasCausedByClient = dataString(testCase, 'by') === 'client';
+    if (isFailedCase(testCase)) return isProviderCode(testCase.verdict.code) && !wasCausedByClient;
     return isBlockedByOtherFailure(testCase) || hasChatFailed;
   });
 }

@@ -16,7 +16,7 @@ function listedRotations(view: RunView): readonly (readonly Member[])[] {
   });
 }
 
-/** Returns the candidate providers of the rotation test cases. This is the fallback if no node listed its rotations. */
+/** Returns the providers that each tested rotation or autoselect (a group of rotations) may use. It serves if no node listed its rotations. */
 const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
   directChats(view)
     .filter((chat) => dataString(chat, 'kind') === 'rotation' || dataString(chat, 'kind') === 'autoselect')
@@ -31,7 +31,7 @@ export const routesCallingDirectly = ({ ctx: { cluster, contract } }: RunView, p
     })
     .map(({ id }) => id);
 
-/** Returns the providers that can respond to a chat: those that its result records, or else all that its route may reach. */
+/** Returns the providers that can respond to a chat. If the chat's result does not list them, all providers of its route are returned. */
 function respondersOf(testCase: JudgedCase): readonly string[] {
   const responders = dataStrings(testCase, 'responders');
   return responders.length > 0 ? responders : providersOf(testCase);
@@ -55,8 +55,8 @@ export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>
 
 /** True if the provider is in at least one rotation, each of its rotations has another working member, and none of these rotations failed. */
 export function isCoveredByRotations(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
-  const known = listedRotations(view).map((members) => members.map((member) => member.provider));
-  const rotations = (known.length > 0 ? known : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
+  const listed = listedRotations(view).map((members) => members.map((member) => member.provider));
+  const rotations = (listed.length > 0 ? listed : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
   const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
   const hasFailedRotation = directChats(view).some((chat) => {
     const kind = dataString(chat, 'kind');

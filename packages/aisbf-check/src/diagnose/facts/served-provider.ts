@@ -10,22 +10,23 @@ export function selfIdentifyingProviders(cases: readonly JudgedCase[]): Readonly
   const completions = cases.filter(hasCompleted);
   const selfIdentifying = new Set(completions.flatMap((testCase) => dataString(testCase, 'servedProvider') ?? []));
   for (const testCase of completions) {
-    const [only, ...others] = providersOf(testCase);
-    // A completion without a name, from the only possible provider, proves that this provider does not always identify itself.
-    if (only !== undefined && others.length === 0 && dataString(testCase, 'servedProvider') === undefined) selfIdentifying.delete(only);
+    const [provider, ...alternatives] = providersOf(testCase);
+    const isOnlyCandidate = provider !== undefined && alternatives.length === 0;
+    // Only this provider can have served the chat. If the completion has no name, the provider does not always identify itself.
+    if (isOnlyCandidate && dataString(testCase, 'servedProvider') === undefined) selfIdentifying.delete(provider);
   }
   return selfIdentifying;
 }
 
 /**
- * Returns the providers that may have served a test case. If the completion names its provider, that is the only one. If it names none, the
- * providers in `named` are ruled out, because they always identify themselves.
+ * Returns the providers that may have served a test case. If the completion names its provider, only that provider is returned.
+ * If the completion names no provider, the `selfIdentifying` providers are ruled out.
  */
-export function possibleServingProviders(testCase: JudgedCase, named: ReadonlySet<string>): readonly string[] {
+export function possibleServingProviders(testCase: JudgedCase, selfIdentifying: ReadonlySet<string>): readonly string[] {
   if (isNodesOwnError(testCase)) return [];
   const served = dataString(testCase, 'servedProvider');
   if (served !== undefined) return [served];
   const candidates = [...new Set(providersOf(testCase))];
-  const unnamed = hasCompleted(testCase) ? candidates.filter((provider) => !named.has(provider)) : [];
-  return unnamed.length > 0 ? unnamed : candidates;
+  const anonymousCandidates = hasCompleted(testCase) ? candidates.filter((provider) => !selfIdentifying.has(provider)) : [];
+  return anonymousCandidates.length > 0 ? anonymousCandidates : candidates;
 }

@@ -16,12 +16,12 @@ import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
 import { requestSeriesOfComponent } from './failure-patterns.js';
 
-/** These predicates classify the errors that MySQL and Redis returned to this run. */
+// These predicates classify the errors that MySQL and Redis returned to this run.
 
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
   dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
-/** True if an account of the cluster file was denied access: for one of the given reasons, or for any if none is given. */
+/** True if MySQL or Redis denied access to an account from the cluster file. If `classes` are given, the error must have one of them. */
 export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
   hasCode(testCase, 'store-access') && (classes.length === 0 || hasErrorClass(testCase, ...classes));
 
@@ -40,13 +40,13 @@ export const isMysqlServing = memoizePerObject((view: RunView): boolean =>
   [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
 );
 
-/** True if more than one kind of database lookup failed and then passed when repeated. No broken table or row behaves like that. */
+/** True if at least 2 different database lookups failed and then passed when repeated. A broken table or row would fail every time. */
 export const isMysqlIntermittent = memoizePerObject((view: RunView): boolean => {
   const requestsNeedingMysql = requestSeriesOfComponent(view, 'store', 'mysql')?.samples ?? [];
-  const equalLookUps = groupedBy(requestsNeedingMysql, ({ exchange }) =>
+  const attemptsByLookup = groupedBy(requestsNeedingMysql, ({ exchange }) =>
     exchange?.request.method === 'GET' ? JSON.stringify([exchange.request.path, exchange.request.factors]) : undefined,
   );
-  const recovered = [...equalLookUps.values()].filter((attempts) =>
+  const recovered = [...attemptsByLookup.values()].filter((attempts) =>
     attempts.some((attempt, index) => !attempt.failed && attempts[index - 1]?.failed),
   );
   return recovered.length > 1;

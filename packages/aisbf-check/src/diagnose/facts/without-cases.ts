@@ -3,8 +3,8 @@ import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
 /**
- * Returns a copy of the run without these test cases, so that further diagnosis rules do not report them again. Their requests that got no
- * response are no longer listed either, because some rules read the requests directly.
+ * Returns a copy of the run without these test cases, so that later diagnosis rules do not report them again.
+ * Some rules read the recorded requests directly. The copy therefore also omits the unanswered requests of these test cases from `seen.all()`.
  */
 export function withoutCases<V extends RunView>(view: V, ids: ReadonlySet<CaseId>): V {
   if (ids.size === 0) return view;

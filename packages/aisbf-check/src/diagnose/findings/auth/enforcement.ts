@@ -10,8 +10,8 @@ import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '.
 import { areAllAmongFailures } from '../match-queries.js';
 
 // Defines the findings for nodes that do not enforce authentication as declared.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
 // The result code `let-in` means that a node accepted a request that it must reject.
 
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
@@ -20,27 +20,27 @@ const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
   );
 
 /** True if a node without authentication accepted a caller that has no valid token. */
-const acceptsStranger = (testCase: JudgedCase, view: RunView): boolean =>
+const acceptsCallerWithoutValidToken = (testCase: JudgedCase, view: RunView): boolean =>
   failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnNodeWithoutAuth(view, testCase);
 
 /** The side effects and evidence that both findings about disabled authentication share. */
 const authenticationOff: Explanation = {
   explains(match) {
-    const followsFromOpenNode = failsWith(
+    const followsFromDisabledAuth = failsWith(
       'refused',
       'let-in',
       'unexpected-status',
-      'garbage',
+      'garbage', // A malformed response.
       'row-not-seen',
       'token-unknown',
       'usage-not-written',
     );
     // A node without authentication knows no user, and so none of the users' routes.
-    const isUnknownToUser = (testCase: JudgedCase): boolean => isUnknownRoute(testCase) && isUserCase(match.view, testCase);
+    const isUnknownUserRoute = (testCase: JudgedCase): boolean => isUnknownRoute(testCase) && isUserCase(match.view, testCase);
     return [
-      ...failuresOfNodes(match).filter((testCase) => followsFromOpenNode(testCase) || isBlockedByOtherFailure(testCase)),
-      ...match.cases.filter(isUnknownToUser),
-      ...affectedBalancerChats(match, (chat) => isUnknownToUser(chat) || failedWith(chat, 'refused')),
+      ...failuresOfNodes(match).filter((testCase) => followsFromDisabledAuth(testCase) || isBlockedByOtherFailure(testCase)),
+      ...match.cases.filter(isUnknownUserRoute),
+      ...affectedBalancerChats(match, (chat) => isUnknownUserRoute(chat) || failedWith(chat, 'refused')),
       ...affectedBalancerReads(match),
     ];
   },
@@ -61,7 +61,7 @@ export const authenticationDisabled = {
   detect: {
     component: 'node',
     codes: ['let-in'],
-    where: acceptsStranger,
+    where: acceptsCallerWithoutValidToken,
     onNodes: 'all',
     suspects: () => [settingSuspect('auth.enabled')],
     attribution: 'everything',
@@ -80,7 +80,7 @@ export const nodeAuthenticationDisabled = {
   detect: {
     component: 'node',
     where: (testCase, view) =>
-      acceptsStranger(testCase, view) ||
+      acceptsCallerWithoutValidToken(testCase, view) ||
       (isTokenProbe(testCase) && hasRefusal(testCase, 'authentication-off') && isOnNodeWithoutAuth(view, testCase)),
     onNodes: 'some',
     ...authenticationOff,

@@ -5,17 +5,18 @@ import { wholeClusterSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for nodes that do not accept each other's dashboard sessions.
-// In `detect`, `codes` and `where` select the `failures`, `when` must hold for them, and `facts` are the lines of evidence. A `factIfDefined` with a
-// missing value is undefined. `variants` override parts of a finding in special cases.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `facts` returns the lines of evidence. A `factIfDefined` template is undefined if one of its values is missing.
+// Each of the `variants` overrides parts of the finding in a special case.
 
-/** True for the sub-test that compares whose sessions each node accepts. Its result lists those nodes in `honours`. */
+/** True for the sub-test that tries the sessions of other nodes on one node. Its result field `honours` lists the nodes whose sessions worked. */
 const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
 
 /** True if no group of nodes that accept each other's sessions is a majority. */
 const lacksMajority = (view: RunView): boolean =>
   view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
 
-/** True if the run logged in on the failing node itself. The result lists the nodes with a login in `anchors`. */
+/** True if the run logged in on the failing node itself. The result field `anchors` lists the nodes on which the run logged in. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
   failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.cell.node ?? ''));
 
@@ -39,7 +40,7 @@ export const nodeOwnSessionSecret = {
     ],
   },
   variants: {
-    // The run logs in on the first nodes only, so it may be unknown whether this one accepts its own.
+    // The run logs in on the first nodes only. For any other node, it is unknown whether the node accepts its own sessions.
     'own-untested': {
       when: (match) => !wasLoggedInOn(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',

@@ -17,10 +17,10 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 
 // Defines the findings for tokens and users that the nodes reject, or that differ from their declaration.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding in special cases. A finding or variant without `detect` is chosen by a rule elsewhere.
-// Where 2 findings explain the same failures, `outranks` says which one is reported.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
+// Each of the `variants` overrides parts of the finding in a special case. Code in other files chooses whatever has no `detect`.
+// If 2 findings explain the same failures, the one that `outranks` the other is reported.
 
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isUserTokenUnknown(view, testCase)),
@@ -30,7 +30,7 @@ const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] =>
 ];
 
 /** Returns the failures that follow when a token's database row, such as its owner or scope, differs from the declaration. */
-const failuresFromOtherRow = ({ cases }: Match): readonly JudgedCase[] =>
+const effectsOfDifferingRow = ({ cases }: Match): readonly JudgedCase[] =>
   cases.filter(failsWith('refused', 'let-in', 'route-unknown', 'provider-unknown', 'differs', 'not-as-declared'));
 
 export const nodeLacksGlobalToken = {
@@ -121,13 +121,13 @@ export const identityDiffersFromDatabase = {
   detect: {
     component: 'identity',
     codes: ['row-differs'],
-    explains: (match) => [...failuresFromOtherRow(match), ...blockedCases(match)],
+    explains: (match) => [...effectsOfDifferingRow(match), ...blockedCases(match)],
     facts(match) {
       const { failures } = match;
       const identity = identityNames(failures);
       return [
         factIfDefined`MySQL holds the ${joinDistinct(failures, 'property')} ${joinDistinct(failures, 'found')} for ${identity}; the cluster file declares ${joinDistinct(failures, 'declared')}`,
-        factIfDefined`${countText(failuresFromOtherRow(match), 'test case')} of ${identity} failed as a result`,
+        factIfDefined`${countText(effectsOfDifferingRow(match), 'test case')} of ${identity} failed as a result`,
       ];
     },
   },

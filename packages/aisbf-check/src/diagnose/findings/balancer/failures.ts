@@ -30,8 +30,8 @@ import { suggestResendingChat } from '../next-commands.js';
 import { failingStreamsWording, noUpstreamAfterWaitWording, noUpstreamWording } from './likely-causes.js';
 
 // Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
 // `variants` override parts of a finding. All variants whose `when` holds are applied, and then the first whose `refinesWhen` holds.
 
 /** Returns the test cases of the chats and reads that went through the balancer. */
@@ -46,19 +46,21 @@ const someNodeResponds = (view: RunView): boolean =>
 const hasLostToken = (testCase: JudgedCase): boolean => hasRefusal(testCase, 'missing-authorization');
 
 /** True if the failure is not tied to one upstream node: the response names none, or every request through the balancer fails. */
-const isOfAnyUpstream = (view: RunView, testCase: JudgedCase): boolean =>
-  (servingNodeOf(testCase) ?? dataString(testCase, 'servedRaw')) === undefined || ![...balancerTrafficCases(view)].some(isPassedCase);
+function isNotTiedToOneNode(view: RunView, testCase: JudgedCase): boolean {
+  const upstreamName = servingNodeOf(testCase) ?? dataString(testCase, 'servedRaw');
+  return upstreamName === undefined || ![...balancerTrafficCases(view)].some(isPassedCase);
+}
 
 function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean {
   if (!isFailedCase(testCase)) return false;
-  // `excess` is false if the reads fail no more often through the balancer than on the nodes themselves.
+  // The result field `excess` says whether reads fail more often through the balancer than directly. A result without that field counts too.
   if (failedWith(testCase, 'balancer-failed')) return !dataFieldIs(testCase, 'excess', false);
   if (isOfCheck(testCase, 'streaming')) return !hasCode(testCase, 'buffered', 'upstream-failed') && passesOnEveryNode(view, testCase);
   return (
     isChat(testCase) &&
     balancerTrafficCases(view).has(testCase) &&
     !hasLostToken(testCase) &&
-    isOfAnyUpstream(view, testCase) &&
+    isNotTiedToOneNode(view, testCase) &&
     chatPassesDirectly(view, testCase)
   );
 }
@@ -71,7 +73,7 @@ const scopeOfFailingChats = memoizePerObject((match: Match) =>
   ]),
 );
 
-/** Above this share of errors that come from nodes, the balancer is taken to forward requests in a changed form. */
+/** If nodes produce more than this share of the errors, the balancer probably alters the requests that it forwards. */
 const MIN_SHARE_OF_NODE_ERRORS = 0.9;
 
 const errorKindOf = memoizePerObject((match: Match) =>
@@ -92,12 +94,12 @@ export const balancerFails = {
     when: ({ view }) => someNodeResponds(view) && !casesOfCheck(view, 'node-health').some(isFailedCase),
     explains(match) {
       const { view, cases } = match;
-      // Once the balancer is known to fail by itself, a node that fails in another way does not excuse it.
+      // The balancer is already known to fail. It therefore also explains a lost chat that fails on some node with a different error.
       const lostChats = cases.filter(
         (testCase) =>
           failedWith(testCase, 'gateway-error', 'no-answer') &&
           isChat(testCase) &&
-          isOfAnyUpstream(view, testCase) &&
+          isNotTiedToOneNode(view, testCase) &&
           chatFailsOtherwiseDirectly(view, testCase),
       );
       if (someTrafficPasses(match)) return lostChats;

@@ -9,15 +9,15 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 // Defines the findings for a balancer that changes, repeats or misdelivers requests and responses.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
 // `likely` lists possible causes, and `firstCheck` is the first troubleshooting step.
 
-/** True for the sub-test (`kept`) that reads an address after its owner did. A response that is misdelivered there came from a cache. */
+/** True for the sub-test `kept`, in which one caller reads a private URL and other callers read it afterwards. Only a cache fails that test. */
 const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
 /** Describes who received another caller's response, and how often. */
-function misdelivery(testCase: JudgedCase): string | undefined {
+function describeMisdelivery(testCase: JudgedCase): string | undefined {
   const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
   return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} got what only ${dataString(testCase, 'owner')} may read (GET ${dataString(testCase, 'path')}): ${share}`;
 }
@@ -90,13 +90,15 @@ export const balancerMisdeliversResponses = {
   detect: {
     component: 'balancer',
     codes: ['misdelivered'],
-    // A cache repeats the header of the node that made the response, so that header does not show where requests go.
+    // A cached response still names the node that first produced it. The tests of which nodes the balancer reaches then fail too.
     explains: ({ failures, cases }) => (failures.some(isFromCache) ? cases.filter(isBalancerReachCase).filter(isFailedCase) : []),
     facts({ failures }) {
       const [cached, concurrent] = partition(failures, isFromCache);
       return [
-        ...cached.map((testCase) => factIfDefined`${misdelivery(testCase)}, after its owner had read the same address`),
-        ...concurrent.map((testCase) => factIfDefined`${misdelivery(testCase)}, sent at the same time, each address for the first time`),
+        ...cached.map((testCase) => factIfDefined`${describeMisdelivery(testCase)}, after its owner had read the same address`),
+        ...concurrent.map(
+          (testCase) => factIfDefined`${describeMisdelivery(testCase)}, sent at the same time, each address for the first time`,
+        ),
         factIfDefined`these responses say: ${joinDistinct(failures, 'cacheHeaders')}`,
       ];
     },

@@ -20,14 +20,14 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
 // Defines the findings for a balancer whose upstreams differ from the declared nodes, or that cannot reach one.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding in special cases, and `values` fill its {placeholders}.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
+// Each of the `variants` overrides parts of the finding in a special case, and `values` fill the {placeholders}.
 
 const upstreamNames = ({ failures }: Match): string | undefined =>
   joinDistinct(failures, (testCase) => Object.keys(dataObject(testCase, 'upstreams')));
 
-/** Returns a command with enough requests for a round-robin balancer to use each declared node, and one undeclared node, twice. */
+/** Returns a command that sends 2 requests for each declared node, and 2 more for an undeclared one, through a round-robin balancer. */
 const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
 const upstreamFacts = (match: Match) => [
@@ -35,15 +35,17 @@ const upstreamFacts = (match: Match) => [
   factIfDefined`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
 ];
 
-/** Returns the failed chats that an undeclared upstream served (`servedRaw` has its name), or that pass directly but were lost by the balancer. */
-const chatsLostToUpstream = ({ view, cases }: Match): readonly JudgedCase[] =>
-  cases
+/** Returns the failed chats through the balancer that an undeclared upstream may have received. */
+function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
+  const namesUndeclaredUpstream = (chat: JudgedCase): boolean => hasDataField(chat, 'servedRaw');
+  const isLostOnlyThroughBalancer = (chat: JudgedCase): boolean =>
+    failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat);
+  return cases
     .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
-    .filter(
-      (chat) => hasDataField(chat, 'servedRaw') || (failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat)),
-    );
+    .filter((chat) => namesUndeclaredUpstream(chat) || isLostOnlyThroughBalancer(chat));
+}
 
-/** The accepted probability that a node with a larger share of the traffic served none of the requests by chance. */
+/** A node can miss all requests by chance. At this value, the upper bound below has 95% confidence. */
 const CHANCE_OF_MISSING_NODE = 0.05;
 
 /** Returns an upper bound, in percent, for the traffic share of a node that served none of the requests. */
@@ -104,7 +106,7 @@ export const balancerUsesUnknownUpstream = {
   values: { upstreams: upstreamNames },
   variants: {
     'new-node': {
-      // The upstream behaves like a node of this cluster: it responds as they do, and fails only the chats that they fail too.
+      // The upstream behaves like a node of this cluster. It responds as the declared nodes do, and fails only chats that they fail too.
       when: (match) =>
         match.failures.some((testCase) => dataFlag(testCase, 'respondAsNodes')) &&
         chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),

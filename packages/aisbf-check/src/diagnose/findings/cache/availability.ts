@@ -48,7 +48,7 @@ const needsRedis = ({ seen: observations }: RunView, { verdict: result }: Judged
     return request?.kind === 'http' && request.needsCache === true;
   });
 
-/** True if requests are late on every node and over several providers. `casesDelayedByStore` returns the test cases that a store's outage delayed. */
+/** True if requests are late on every node and with more than 1 provider. */
 function isLateEverywhere(view: RunView): boolean {
   const late = casesDelayedByStore(view);
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
@@ -63,7 +63,7 @@ function waitingNodesFact(view: RunView): string | undefined {
 
 /** Compares the duration of the chats that ran during a stall of Redis with that of the other chats. */
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
-  // The result's data has `chatsMs: { met, others }`: the duration of the chats that met a stall, and that of the others.
+  // In the result's data, `chatsMs.met` is the duration of chats during a stall, and `chatsMs.others` is the duration of other chats.
   const stalledChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'met');
   const otherChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'others');
   const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);

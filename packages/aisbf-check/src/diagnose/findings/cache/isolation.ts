@@ -4,8 +4,8 @@ import { scanKeysCommand } from '../../describe/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 // Defines the findings for cache keys that environments or users share by mistake.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
+// `detect` says when a finding is reported. Its `codes` and `where` select the failed test cases (`failures`).
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
 // An environment is another AISBF deployment that uses the same Redis, such as staging.
 
 /** Returns the key prefixes in Redis that no environment declares. */
@@ -107,7 +107,7 @@ export const tenantsShareResponses = {
   firstCheck: 'Give one of the two rotations or autoselects another id: the response cache stores responses by bare id, without a tenant.',
   detect: {
     component: 'route',
-    codes: ['anothers-answer'],
+    codes: ['anothers-answer'], // A user got the response to another user's chat.
     where: ({ cell }) => cell.part === 'tenants',
     facts: ({ failures }) =>
       failures.map(

@@ -20,11 +20,10 @@ import { affectedCacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
 // Defines the findings for nodes that do not use the shared response cache as declared.
-// In `detect`, `codes` and `where` select the `failures`, which are grouped by `component`. `when` must hold for such a group (a `Match`).
-// `explains` adds test cases that are only side effects. `facts` are lines of evidence; a line with a missing value is dropped.
-// `variants` override parts of a finding in special cases. `rivals` are other suspects that would cause the same failures, and the
-// attribution `aliased` says that the run cannot tell them apart.
-// The code `key-nowhere` means that a chat left no entry in Redis, and `key-elsewhere` that its entry is under an unexpected prefix.
+// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
+// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
+// Each of the `variants` overrides parts of the finding in a special case.
+// The code `key-nowhere` means that a chat left no entry in Redis. `key-elsewhere` means that the entry is under an unexpected prefix.
 
 const RESPONSE_PREFIX_CHECK =
   "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
@@ -36,17 +35,21 @@ const someNodeWritesCorrectly = (view: RunView): boolean =>
 
 const missedReads = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isCacheRead).filter(isFailedOrBlocked);
 
-/** True if the undeclared keys that the test case `strays` found lie under the prefix where the test case `write` found its entry. */
-function areWrittenBy(write: JudgedCase, strays: JudgedCase): boolean {
-  const found = dataString(write, 'foundUnder');
-  const isRelated = (prefix: string): boolean => found !== undefined && (prefix.startsWith(found) || found.startsWith(prefix));
-  return (dataFlag(write, 'isDefault') && dataFlag(strays, 'isDefault')) || Object.keys(dataObject(strays, 'prefixes')).some(isRelated);
+/** True if one test case found a node's cache entry under the same prefix under which the other test case found undeclared (stray) keys. */
+function foundSamePrefix(writeCase: JudgedCase, strayKeysCase: JudgedCase): boolean {
+  const entryPrefix = dataString(writeCase, 'foundUnder');
+  const overlapsEntryPrefix = (prefix: string): boolean =>
+    entryPrefix !== undefined && (prefix.startsWith(entryPrefix) || entryPrefix.startsWith(prefix));
+  const bothFoundDefaultPrefix = dataFlag(writeCase, 'isDefault') && dataFlag(strayKeysCase, 'isDefault');
+  return bothFoundDefaultPrefix || Object.keys(dataObject(strayKeysCase, 'prefixes')).some(overlapsEntryPrefix);
 }
 
 /** A node that writes under another prefix also causes undeclared keys in Redis, and cache misses. */
 function effectsOfOtherPrefix(match: Match): readonly JudgedCase[] {
   const strayKeyCases = match.view.cells.filter((testCase) => testCase.cell.part === 'strays');
-  const causedByWrites = strayKeyCases.filter((strays) => match.failures.some((write) => areWrittenBy(write, strays)));
+  const causedByWrites = strayKeyCases.filter((strayKeysCase) =>
+    match.failures.some((writeCase) => foundSamePrefix(writeCase, strayKeysCase)),
+  );
   return [...causedByWrites, ...missedReads(match)];
 }
 
@@ -121,6 +124,7 @@ export const nodeUsesAnotherCache = {
         },
       ],
     },
+    // With only 1 node, the run cannot distinguish (`aliased`) a faulty node from a wrong prefix setting, which is the alternative suspect.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[responsePrefixSuspect]] },
     'unreadable-entries': {
       title: '{suspect} and the other nodes do not share cached responses',
@@ -219,6 +223,7 @@ export const responsePrefixIsDefault = {
   },
   values: { expectedPrefix: listFromFailures('expectedPrefix') },
   variants: {
+    // With only 1 node, the node itself is an alternative suspect.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: ({ nodes }) => [nodes.map(nodeSuspect)] },
   },
 } as const satisfies FindingDefinition;
