@@ -6,7 +6,7 @@ import type { Finding } from '../model/finding.js';
 
 /** A finding that a rule proposes. */
 export interface Claim {
-  /** The id of that rule. */
+  /** The id of the proposing rule. */
   readonly rule: string;
   /** The finding, without the fields that the diagnosis adds later. */
   readonly finding: Omit<Finding, 'evidence' | 'checks' | 'waived' | 'next'> & {
@@ -17,13 +17,13 @@ export interface Claim {
   };
   /** The test cases that failed, were inconclusive or were skipped because of this problem. */
   readonly explains: readonly CaseId[];
-  /** The explained test cases that show the cause itself; the others are its effects. Default: all. */
+  /** The part of `explains` that shows the cause itself. The other test cases are only effects. Default: all of `explains`. */
   readonly restsOn?: readonly CaseId[];
-  /** Present if the claim rests on what nodes report about themselves. It is then a finding even if no test case failed. */
+  /** Reports the finding even if no test case failed. It is set if the evidence is what nodes report about themselves. */
   readonly standsAlone?: true;
   /**
    * The total against which the failures are counted, as in "3 of 20 failed".
-   * - `same-questions`: the failed requests, and the same requests to other components
+   * - `same-questions`: the failed requests, plus the identical requests that went to other components
    * - `same-checks`: all test cases of the same checks, so that an intermittent fault does not look like a total failure
    */
   readonly comparedWith: 'same-questions' | 'same-checks';
@@ -32,7 +32,7 @@ export interface Claim {
 /** A rule recognizes one kind of fault in the results of a run, and proposes findings for it. */
 export interface Rule {
   readonly id: string;
-  /** If true, other rules do not see the test cases that this rule explains, because those say nothing about other components. */
+  /** If true, the test cases that this rule explains are hidden from other rules, because they are no evidence about other components. */
   readonly isExclusive?: boolean;
   propose(view: RunView): readonly Claim[];
 }

@@ -1,6 +1,6 @@
 import { catalogue } from '../findings/catalogue.js';
 
-/** Tests whether the finding with the id `id` is preferred to the one with `otherId`, if both explain the same failures. */
+/** True if the finding `id` is preferred to the finding `otherId` when both explain the same failures. */
 export type Outranks = (id: string, otherId: string) => boolean;
 
 /**
@@ -11,14 +11,14 @@ export type Outranks = (id: string, otherId: string) => boolean;
 export function orderOf(directlyOutranked: Readonly<Record<string, readonly string[]>>): Outranks {
   const outrankedIdsById = new Map<string, ReadonlySet<string>>();
   const collectOutranked = (id: string, path: readonly string[]): ReadonlySet<string> => {
-    const known = outrankedIdsById.get(id);
-    if (known !== undefined) return known;
+    const cached = outrankedIdsById.get(id);
+    if (cached !== undefined) return cached;
     if (path.includes(id))
       throw new Error(`Failed to order findings: ${[...path, id].join(' outranks ')}. Please remove one of these from their definitions.`);
-    const direct = directlyOutranked[id] ?? [];
-    const all = new Set([...direct, ...direct.flatMap((directId) => [...collectOutranked(directId, [...path, id])])]);
-    outrankedIdsById.set(id, all);
-    return all;
+    const directIds = directlyOutranked[id] ?? [];
+    const outrankedIds = new Set([...directIds, ...directIds.flatMap((directId) => [...collectOutranked(directId, [...path, id])])]);
+    outrankedIdsById.set(id, outrankedIds);
+    return outrankedIds;
   };
   for (const id of Object.keys(directlyOutranked)) collectOutranked(id, []);
   return (id, otherId) => outrankedIdsById.get(id)?.has(otherId) === true;

@@ -9,11 +9,11 @@ import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 /** Takes the results of a run (`view`) and the claims (findings that diagnosis rules propose), and returns the revised claims. */
 export type ResolveStep = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
-/** The steps in their order. For each of them, `resolve.test.ts` has a run that is diagnosed wrongly without it. */
+/** The steps, in the order in which they run. `resolve.test.ts` proves that each step is needed. */
 export const RESOLVE_STEPS: readonly ResolveStep[] = [
-  // Drops weak claims that would hide a failure which no rule knows.
+  // Drops weak claims that would hide a failure which no rule handles.
   dropGuesses,
-  // Keeps a claim from explaining why nodes have suspended a provider that has nothing to do with the claim.
+  // Stops a claim from explaining the cooldown (temporary suspension) of an unrelated provider.
   detachUnrelatedCooldowns,
   // Picks a small set of claims that explains the failures.
   chooseCauses,

@@ -6,8 +6,8 @@ import { detectionsOf } from '../findings/definition.js';
 import { mayBeChance } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-/** The result codes that some finding definition handles. Most are declared in `codes`. Those listed here are tested only inside callbacks. */
-const KNOWN_CODES: readonly ResultCode[] = [
+/** The result codes that some finding definition handles. Most come from the definitions. The literal ones appear only in callbacks. */
+const HANDLED_CODES: readonly ResultCode[] = [
   ...catalogue.flatMap(detectionsOf).flatMap(({ codes = [] }) => codes),
   'balancer-failed',
   'differs',
@@ -21,14 +21,14 @@ const KNOWN_CODES: readonly ResultCode[] = [
 /** True if the test case failed with a result code that cannot be random, and that no finding definition handles. */
 function isUnhandledFailure(testCase: JudgedCase): boolean {
   const isDefiniteFailure = isFailedCase(testCase) && !mayBeChance(testCase);
-  if (!isDefiniteFailure || hasCode(testCase, ...KNOWN_CODES)) return false;
-  // Only built-in checks count. A custom check uses its own code for any failure, even for the effect of a known cause.
+  if (!isDefiniteFailure || hasCode(testCase, ...HANDLED_CODES)) return false;
+  // Only built-in checks count. A custom check reports every failure with its own code, even if the cause is known.
   return allChecks.some(({ id }) => id === testCase.cell.check);
 }
 
 /**
- * Drops the claims (proposed findings) that are guesses. A guess has only possibly random failures as its evidence, yet lists an unhandled
- * failure among its effects. The unhandled failure may be the real cause, so it is left to the statistical search for causes.
+ * Drops the claims (proposed findings) that are guesses. A claim is a guess if all of its evidence may be random, and it also lists an
+ * unhandled failure as an effect. That failure may be the real cause, so a later statistical search must get to examine it.
  */
 export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const { cells: testCases } = view;

@@ -12,9 +12,9 @@ const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boo
   isFailedCase(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));
 
 /**
- * Keeps a claim about other failures from also taking the credit for a cooldown. A test case in cooldown is removed from such a claim if:
- * - the claim explains no failed call to that provider, and
- * - another claim, which explains no failures at all, accounts for the test case.
+ * Removes unrelated cooldowns from the claims that explain failures. A test case in cooldown is removed from a claim if both hold:
+ * - The claim explains no failed call to the provider of that test case.
+ * - Another claim also lists the test case, and that other claim lists no failed test case.
  */
 export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const { cells: testCases } = view;

@@ -12,8 +12,8 @@ const probeEachNodeTwice = (view: RunView): string => balancerLoopCommand(view, 
 
 /** Builds a claim (a proposed finding) that blames the balancer. The fields of `overrides` replace the defaults. */
 export function claimAgainstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
-  // A `reach` test case checks that the balancer sends requests to a node. If only those fail, there is no failed request for the user to
-  // repeat. The suggested command (`next`) then shows which nodes the balancer chooses.
+  // A `reach` test case checks that the balancer sends requests to a node. If only such test cases fail, the user has no failed request
+  // to repeat. The suggested command (`next`) then shows which nodes the balancer chooses.
   const isOnlyAboutReach = overrides.explains.every(({ cell: testCase }) => testCase.part === 'reach');
   return makeClaim(rule, {
     suspects: [balancerSuspect],

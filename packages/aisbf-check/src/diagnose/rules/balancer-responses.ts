@@ -30,9 +30,7 @@ import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
 
-// The diagnosis rule for errors that the load balancer generates itself. It proposes claims (possible findings), each with evidence (`facts`)
-// and a command for the user to run (`next`). In an exchange (a request with its response), `reading.isFromGateway` is true if a proxy made
-// that response instead of AISBF. `balancerReadsCase` is the test case that evaluates the balancer's responses as a whole.
+// This rule returns claims (proposed findings) for errors that the load balancer generates itself. An exchange is a request with its response.
 
 const BALANCER = 'balancer';
 const TOO_MANY_REQUESTS = 429;
@@ -61,9 +59,9 @@ const NODES_RESPOND_FACT = 'the nodes respond to the same requests when they are
 /** True if the node also fails when it is probed directly, with no response or the same status. The balancer then only relays that failure. */
 function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boolean {
   const { servedBy } = http;
-  const reached = servedBy?.node === undefined ? probedNodesOf(view) : [servedBy.node];
+  const candidateNodes = servedBy?.node === undefined ? probedNodesOf(view) : [servedBy.node];
   const broken = brokenNodes(view);
-  return reached.some(
+  return candidateNodes.some(
     (node) =>
       broken.has(node) ||
       directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer')) ||
@@ -73,17 +71,20 @@ function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boole
 
 /** Returns the test cases through the balancer that failed or were blocked because of these responses. */
 function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[]): readonly JudgedCase[] {
-  const keys = new Set(errors.map(({ request }) => request.key));
-  const responses = balancerReadsCase(view);
+  const errorRequestKeys = new Set(errors.map(({ request }) => request.key));
+  // This test case judges the balancer's responses as a whole.
+  const summaryCase = balancerReadsCase(view);
   const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((testCase) => {
     const [decisiveRequestKey = ''] = testCase.verdict.evidence;
     const isFailedOrBlocked = isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
-    return testCase.cell.entry === BALANCER && isFailedOrBlocked && keys.has(decisiveRequestKey);
+    return testCase.cell.entry === BALANCER && isFailedOrBlocked && errorRequestKeys.has(decisiveRequestKey);
   });
-  const includesResponsesCase =
-    responses !== undefined && failedWith(responses, 'balancer-failed') && responses.verdict.evidence.some((key) => keys.has(key));
+  const includesSummaryCase =
+    summaryCase !== undefined &&
+    failedWith(summaryCase, 'balancer-failed') &&
+    summaryCase.verdict.evidence.some((key) => errorRequestKeys.has(key));
   // While the balancer generates errors, too few requests may get through to reach every node.
-  return [...chats, ...(includesResponsesCase ? [responses] : []), ...balancerReachCases(view).filter(isBlockedByOtherFailure)];
+  return [...chats, ...(includesSummaryCase ? [summaryCase] : []), ...balancerReachCases(view).filter(isBlockedByOtherFailure)];
 }
 
 /** All responses through the balancer in their order, and the errors among them that did not come from AISBF. */
@@ -93,10 +94,11 @@ interface BalancerTraffic {
 }
 
 function trafficThroughBalancer(view: RunView): BalancerTraffic {
-  const responses = balancerReadsCase(view);
-  // If the balancer blocks some paths on purpose, only chats show what applications get.
-  const isForChats = responses !== undefined && dataFlag(responses, 'isRootClosed');
-  const all = exchangesWith(view, BALANCER).filter(({ request }) => !isForChats || request.method === 'POST');
+  const summaryCase = balancerReadsCase(view);
+  // `isRootClosed` means that the balancer blocks some paths on purpose. Only chats (POST) then show what applications get.
+  const countsOnlyChats = summaryCase !== undefined && dataFlag(summaryCase, 'isRootClosed');
+  const all = exchangesWith(view, BALANCER).filter(({ request }) => !countsOnlyChats || request.method === 'POST');
+  // `isFromGateway` is true if a proxy, and not AISBF, made the response.
   const errors = all.filter(({ reading, http }) => reading.isFromGateway && http.status >= 400 && http.status !== TOO_LARGE);
   return { all, errors };
 }
@@ -118,16 +120,16 @@ const claimIfAnyFailed = (
 };
 
 const patternOfErrors = (all: readonly ExchangeWithResponse[], errors: readonly ExchangeWithResponse[]): DetectedPattern | undefined =>
-  failurePatternOf(all.map((one) => sampleOf(one, errors.includes(one))));
+  failurePatternOf(all.map((exchange) => sampleOf(exchange, errors.includes(exchange))));
 
 /** Returns the 429 responses, and the other rejections whose timing fits a rate limit. */
-function rateLimited({ all, errors }: BalancerTraffic): readonly ExchangeWithResponse[] {
+function rateLimitErrors({ all, errors }: BalancerTraffic): readonly ExchangeWithResponse[] {
   const explicit = errors.filter(({ http }) => http.status === TOO_MANY_REQUESTS);
-  const other = POSSIBLE_RATE_LIMIT_STATUSES.flatMap((status) => {
-    const rejected = errors.filter((one) => one.http.status === status);
+  const inferred = POSSIBLE_RATE_LIMIT_STATUSES.flatMap((status) => {
+    const rejected = errors.filter((exchange) => exchange.http.status === status);
     return rejected.length > 0 && patternOfErrors(all, rejected)?.pattern === 'by-rate' ? rejected : [];
   });
-  return [...explicit, ...other];
+  return [...explicit, ...inferred];
 }
 
 /** Returns enough requests to trigger a rate limit again: twice as many as it accepted in this run, and 10 more. */
@@ -167,47 +169,47 @@ const formatRangeMs = (values: readonly number[]): string => {
 };
 
 /**
- * Returns the chats that the balancer aborted at a time when the nodes would still have been working on them. A status other than a time-out
- * status counts only if several chats were aborted after about the same time, and no slower request succeeded.
+ * Returns the chats that the balancer aborted while the nodes would still have been working on them. A time-out status proves this directly.
+ * Any other status counts only if several chats were aborted after about the same time, and no slower request succeeded.
  */
 function timedOutChats(view: RunView, { all, errors }: BalancerTraffic): readonly AbortedChat[] {
-  const late = abortedChats(view, errors).filter(({ exchange, directMs }) => {
+  const abortedEarly = abortedChats(view, errors).filter(({ exchange, directMs }) => {
     // An error which says that no node is available is no time-out.
     if (saysNoUpstream(exchange)) return false;
     return exchange.tookMs >= MIN_TIMEOUT_LIKE_WAIT_MS && directMs >= SIMILAR_DURATION_RATIO * exchange.tookMs;
   });
-  const explicit = late.filter(({ exchange }) => TIMEOUT_STATUSES.includes(exchange.http.status));
-  if (explicit.length > 0 || late.length < 2) return explicit;
-  const times = late.map(({ exchange }) => exchange.tookMs);
-  const [least, most] = [Math.min(...times), Math.max(...times)];
-  const longest = Math.max(0, ...all.filter((one) => !errors.includes(one)).map(({ tookMs }) => tookMs));
-  const haveSimilarTimes = most <= MAX_ABORT_TIME_RATIO * least;
-  const noSlowerRequestSucceeded = longest <= least;
-  const nodesNeedLonger = late.every(({ directMs }) => directMs >= least);
-  return haveSimilarTimes && noSlowerRequestSucceeded && nodesNeedLonger ? late : [];
+  const withTimeoutStatus = abortedEarly.filter(({ exchange }) => TIMEOUT_STATUSES.includes(exchange.http.status));
+  if (withTimeoutStatus.length > 0 || abortedEarly.length < 2) return withTimeoutStatus;
+  const abortTimesMs = abortedEarly.map(({ exchange }) => exchange.tookMs);
+  const [earliestAbortMs, latestAbortMs] = [Math.min(...abortTimesMs), Math.max(...abortTimesMs)];
+  const slowestSuccessMs = Math.max(0, ...all.filter((exchange) => !errors.includes(exchange)).map(({ tookMs }) => tookMs));
+  const haveSimilarTimes = latestAbortMs <= MAX_ABORT_TIME_RATIO * earliestAbortMs;
+  const noSlowerRequestSucceeded = slowestSuccessMs <= earliestAbortMs;
+  const nodesNeedLonger = abortedEarly.every(({ directMs }) => directMs >= earliestAbortMs);
+  return haveSimilarTimes && noSlowerRequestSucceeded && nodesNeedLonger ? abortedEarly : [];
 }
 
 /** Returns the errors with the same status and a similar delay as the timed-out chats. One time limit causes all of them. */
-function errorsOfSameTimeout(errors: readonly ExchangeWithResponse[], late: readonly AbortedChat[]): readonly ExchangeWithResponse[] {
-  const limitMs = Math.min(...late.map(({ exchange }) => exchange.tookMs));
-  const statuses = new Set(late.map(({ exchange }) => exchange.http.status));
+function errorsOfSameTimeout(errors: readonly ExchangeWithResponse[], timedOut: readonly AbortedChat[]): readonly ExchangeWithResponse[] {
+  const limitMs = Math.min(...timedOut.map(({ exchange }) => exchange.tookMs));
+  const statuses = new Set(timedOut.map(({ exchange }) => exchange.http.status));
   return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= SIMILAR_DURATION_RATIO * limitMs);
 }
 
 function timeoutClaims(
   view: RunView,
   traffic: BalancerTraffic,
-  late: readonly AbortedChat[],
+  timedOut: readonly AbortedChat[],
   errors: readonly ExchangeWithResponse[],
 ): readonly Claim[] {
-  const [first] = late;
+  const [first] = timedOut;
   if (first === undefined) return [];
   const gaveUpMs = errors.map(({ tookMs }) => tookMs);
   return claimIfAnyFailed(view, errors, {
     finding: { id: 'balancer-times-out' },
     facts: [
       errorShareFact(traffic, errors),
-      `these errors came after ${formatRangeMs(gaveUpMs)}; nodes complete the same chats after ${formatRangeMs(late.map(({ directMs }) => directMs))}`,
+      `these errors came after ${formatRangeMs(gaveUpMs)}; nodes complete the same chats after ${formatRangeMs(timedOut.map(({ directMs }) => directMs))}`,
     ],
     next: uncachedChatCommand(view, first.exchange.request),
   });
@@ -215,13 +217,13 @@ function timeoutClaims(
 
 /** Returns the node whose requests got all the errors, unless chance explains that. The link to that node is then the suspect. */
 function nodeWithAllErrors({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string | undefined {
-  const [node, ...others] = unique(errors.map(({ http }) => http.servedBy?.node));
+  const [node, ...otherNodes] = unique(errors.map(({ http }) => http.servedBy?.node));
   const nodeTrafficShare = all.filter(({ http }) => http.servedBy?.node === node).length / all.length;
   const probabilityByChance = nodeTrafficShare ** errors.length;
-  return others.length === 0 && probabilityByChance < SIGNIFICANCE_LEVEL ? node : undefined;
+  return otherNodes.length === 0 && probabilityByChance < SIGNIFICANCE_LEVEL ? node : undefined;
 }
 
-/** Returns a command that reproduces the errors. It repeats a request that really failed, because a filter may block only some paths. */
+/** Returns a command that reproduces the errors. `reads` are the GET requests that failed; a filter may let other paths through. */
 function reproduceCommand(view: RunView, failedRequest: HttpRequest, reads: readonly HttpRequest[], times: number): string {
   const read = reads.find(({ path }) => path === view.ctx.contract.endpoints.root.path) ?? reads[0];
   if (read === undefined) return uncachedChatCommand(view, failedRequest);
@@ -238,7 +240,7 @@ function variantOfServerErrors(errors: readonly ExchangeWithResponse[], pauseMs:
 function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: readonly ExchangeWithResponse[]): readonly Claim[] {
   const [first] = errors;
   if (first === undefined) return [];
-  const isPartial = traffic.all.some(({ reading }) => !reading.isFromGateway);
+  const failsOnlySometimes = traffic.all.some(({ reading }) => !reading.isFromGateway);
   const isRejection = errors.every(({ http }) => http.status < 500);
   const reads = errors.filter(({ request }) => request.method === 'GET').map(({ request }) => request);
   const errorRate = errors.length / traffic.all.length;
@@ -251,8 +253,9 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
   const pauseMs = errorPattern?.pattern === 'after-idling' && !isRejection ? errorPattern.limit : undefined;
   // The scope says which kinds of request get the errors, such as streams only.
   const scope = scopeOfErrors(errors, traffic.all);
+  const requestsToShowErrors = Math.min(MAX_SUGGESTED_REQUESTS, Math.ceil(WANTED_ERROR_COUNT / errorRate));
   return claimIfAnyFailed(view, errors, {
-    finding: isPartial
+    finding: failsOnlySometimes
       ? {
           id: 'balancer-returns-errors',
           variant: isRejection ? 'rejects' : variantOfServerErrors(errors, pauseMs, node),
@@ -262,15 +265,16 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
     facts: [
       errorShareFact(traffic, errors),
-      // Mentions it if the errors all came after a similar delay.
+      // This adds a line if all errors came after a similar delay.
       ...constantDelayFacts(errors),
       ...scopeFacts(scope),
       ...(node ? [`all of them on requests that it sent to ${node}`] : []),
       NODES_RESPOND_FACT,
     ],
+    // To reproduce errors after idling, the command waits twice as long between requests, in seconds.
     next: pauseMs
       ? balancerLoopCommand(view, PAUSED_REQUESTS_PER_NODE * probedNodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
-      : reproduceCommand(view, first.request, reads, Math.min(MAX_SUGGESTED_REQUESTS, Math.ceil(WANTED_ERROR_COUNT / errorRate))),
+      : reproduceCommand(view, first.request, reads, requestsToShowErrors),
   });
 }
 
@@ -278,27 +282,21 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
 export const balancerResponses: Rule = {
   id: 'balancer-responses',
   propose(view) {
-    const responses = balancerReadsCase(view);
+    const summaryCase = balancerReadsCase(view);
     // Undeclared upstreams have a separate finding.
-    if (responses !== undefined && failedWith(responses, 'unknown-upstream')) return [];
+    if (summaryCase !== undefined && failedWith(summaryCase, 'unknown-upstream')) return [];
     const traffic = trafficThroughBalancer(view);
     if (traffic.errors.length === 0) return [];
-    const limited = rateLimited(traffic);
-    const others = traffic.errors.filter((one) => !limited.includes(one));
-    const late = timedOutChats(view, { all: traffic.all, errors: others });
-    const timeouts = errorsOfSameTimeout(others, late);
+    const limitErrors = rateLimitErrors(traffic);
+    const nonLimitErrors = traffic.errors.filter((error) => !limitErrors.includes(error));
+    const timedOut = timedOutChats(view, { all: traffic.all, errors: nonLimitErrors });
+    const timeoutErrors = errorsOfSameTimeout(nonLimitErrors, timedOut);
+    const remainingErrors = nonLimitErrors.filter((error) => !timeoutErrors.includes(error));
+    const isCausedByBalancer = (error: ExchangeWithResponse): boolean => !isRelayedFromNode(view, error);
     return [
-      ...rateLimitClaims(
-        view,
-        traffic,
-        limited.filter((one) => !isRelayedFromNode(view, one)),
-      ),
-      ...timeoutClaims(view, traffic, late, timeouts),
-      ...otherErrorClaims(
-        view,
-        traffic,
-        others.filter((one) => !timeouts.includes(one) && !isRelayedFromNode(view, one)),
-      ),
+      ...rateLimitClaims(view, traffic, limitErrors.filter(isCausedByBalancer)),
+      ...timeoutClaims(view, traffic, timedOut, timeoutErrors),
+      ...otherErrorClaims(view, traffic, remainingErrors.filter(isCausedByBalancer)),
     ];
   },
 };

@@ -30,9 +30,9 @@ function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
 const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
 
 /** True if every HTTP error is a 502, 503 or 504, which a gateway returns when it gets no response. */
-function hasOnlyGatewayErrors(responses: JudgedCase): boolean {
+function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
   // Each key is an HTTP status, or the name of a network error.
-  const httpStatuses = Object.keys(dataObject(responses, 'statuses')).filter((key) => /^\d+$/.test(key));
+  const httpStatuses = Object.keys(dataObject(readsCase, 'statuses')).filter((key) => /^\d+$/.test(key));
   return httpStatuses.every((status) => GATEWAY_STATUSES.includes(status));
 }
 
@@ -52,33 +52,33 @@ function isCutOff(view: RunView, node: string): boolean {
  */
 function claimsForCutOffNodes(view: RunView): readonly Claim[] {
   // This test case sends a series of read requests through the balancer, and counts the responses.
-  const responses = balancerReadsCase(view);
-  if (responses === undefined || !failedWith(responses, 'balancer-failed') || !hasOnlyGatewayErrors(responses)) return [];
+  const readsCase = balancerReadsCase(view);
+  if (readsCase === undefined || !failedWith(readsCase, 'balancer-failed') || !hasOnlyGatewayErrors(readsCase)) return [];
   const nodes = probedNodesOf(view);
-  const lost = nodes.filter((node) => isCutOff(view, node));
-  const affectsEveryNode = nodes.length > 1 && lost.length === nodes.length;
-  if (lost.length === 0 || affectsEveryNode) return [];
+  const cutOffNodes = nodes.filter((node) => isCutOff(view, node));
+  const affectsEveryNode = nodes.length > 1 && cutOffNodes.length === nodes.length;
+  if (cutOffNodes.length === 0 || affectsEveryNode) return [];
   // The suggested command sends enough requests for a round-robin balancer to try every node twice.
   const followUpRequests = 2 * nodes.length + 2;
   return [
     claimAgainstBalancer('balancer-upstreams', view, {
       finding: { id: 'balancer-cannot-reach-node' },
-      suspects: [balancerSuspect, ...lost.map(nodeSuspect)],
+      suspects: [balancerSuspect, ...cutOffNodes.map(nodeSuspect)],
       facts: [
-        ...lost.map(
+        ...cutOffNodes.map(
           (node) =>
             `all ${balancerRequestCountsOf(view, node).of} requests that the balancer sent to ${node} failed; ${node} responds when probed directly`,
         ),
-        ...balancerVsDirectFacts(responses),
+        ...balancerVsDirectFacts(readsCase),
       ],
       next: balancerLoopCommand(view, followUpRequests),
       explains: [
-        ...balancerReadsExplainedBy(view, lost),
-        ...lost.flatMap((node) => balancerChatsExplainedBy(view, node, gotNoNodeResponse)),
+        ...balancerReadsExplainedBy(view, cutOffNodes),
+        ...cutOffNodes.flatMap((node) => balancerChatsExplainedBy(view, node, gotNoNodeResponse)),
         ...view.cells.filter(
           (testCase) =>
             testCase.cell.entry === 'balancer' &&
-            isServedBy(testCase, lost) &&
+            isServedBy(testCase, cutOffNodes) &&
             (gotNoNodeResponse(testCase) || isBlockedByOtherFailure(testCase)),
         ),
       ],

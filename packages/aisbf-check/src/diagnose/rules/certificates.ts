@@ -28,19 +28,18 @@ import { balancerSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/susp
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule turns the failures of the `tls` check into claims (proposed findings). `testCase.cell` says what a test case examined: a node,
-// the balancer (`entry`), or another environment (named in `part`). A suspect has a kind (`factor`) and a name (`level`).
+// This rule turns the failures of the `tls` check into claims (proposed findings).
 
-/** Selects the wording of a finding by who presents the certificate. Undefined selects the default wording, for some of the nodes. */
+/** Selects the wording of a finding by who presents the certificate. Undefined means that only some nodes present it. */
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
 /** One kind of certificate problem, and how it becomes a finding. */
 interface CertificateProblem {
   /** The result code of the failed test cases. It is also the id of the finding. */
   readonly code: ResultCode;
-  /** Test cases for which this returns the same key have the same cause. */
-  readonly sameCause: (testCase: JudgedCase) => string;
-  /** Builds the finding. `where.place` names the affected targets in short for a title, and `where.places` lists them all. */
+  /** Returns a key that is equal for test cases with the same cause. */
+  readonly causeKeyOf: (testCase: JudgedCase) => string;
+  /** Builds the finding. `where.place` is a shortened list of the affected targets, for the title. `where.places` is the full list. */
   readonly finding: (variant: Variant, where: { readonly place: string; readonly places: string }, testCase: JudgedCase) => NamedFinding;
 }
 
@@ -50,7 +49,7 @@ const expiryDate = (testCase: JudgedCase): string => (dataString(testCase, 'vali
 const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   {
     code: 'certificate-expired',
-    sameCause: fingerprint,
+    causeKeyOf: fingerprint,
     finding: (variant, where, testCase) => ({
       id: 'certificate-expired',
       variant,
@@ -59,15 +58,16 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   },
   {
     code: 'certificate-wrong-name',
-    sameCause: fingerprint,
+    causeKeyOf: fingerprint,
     finding: (variant, where) => ({ id: 'certificate-wrong-name', variant, values: where }),
   },
   {
     code: 'certificate-untrusted',
-    sameCause: (testCase) => JSON.stringify([dataString(testCase, 'problem'), dataString(testCase, 'issuer')]),
+    causeKeyOf: (testCase) => JSON.stringify([dataString(testCase, 'problem'), dataString(testCase, 'issuer')]),
     finding(variant, { place }, testCase): NamedFinding {
       const problem = dataString(testCase, 'problem') ?? '';
-      // An error code points to the issuer. A sentence from OpenSSL describes a defect of the certificate, which the setting `tls.ca` cannot fix.
+      // `problem` is either an error code or a sentence from OpenSSL. An error code means that the issuer is not trusted.
+      // A sentence describes a defect of the certificate itself, which the setting `tls.ca` cannot fix.
       const isSentence = problem.includes(' ');
       if (isSentence) {
         const defectVariant = variant === undefined ? 'defect' : (`${variant}-defect` as const);
@@ -79,7 +79,7 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   },
   {
     code: 'certificate-expires-soon',
-    sameCause: fingerprint,
+    causeKeyOf: fingerprint,
     finding: (variant, where, testCase) => ({
       id: 'certificate-expires-soon',
       variant: variant === 'every-node' ? undefined : variant,
@@ -88,6 +88,7 @@ const CERTIFICATE_PROBLEMS: readonly CertificateProblem[] = [
   },
 ];
 
+/** Returns who presents the certificate: a node, the balancer, or another environment (whose name is in `cell.part`). */
 const suspectOf = ({ cell }: JudgedCase): Suspect => {
   if (cell.node !== undefined) return nodeSuspect(cell.node);
   return cell.entry === 'balancer' ? balancerSuspect : { factor: 'environment', level: cell.part ?? '' };
@@ -98,7 +99,7 @@ function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
   return cases.every(({ cell }) => cell.entry === 'balancer') ? 'balancer' : 'several-places';
 }
 
-/** True if the test case compares what a node offers in the TLS handshake, and not its certificate. */
+/** True if the test case compares a TLS handshake setting between nodes. Only such test cases have both a node and a `part`. */
 const comparesHandshakes = (testCase: TestCase): boolean => testCase.node !== undefined && testCase.part !== undefined;
 
 const failedToConnect = (testCase: JudgedCase): boolean =>
@@ -150,11 +151,11 @@ function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly Judg
 function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[] {
   const certificateCases = casesOfCheck(view, 'tls').filter(({ cell }) => !comparesHandshakes(cell));
   const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code));
-  const causes = unique(failures.map(kind.sameCause));
+  const causes = unique(failures.map(kind.causeKeyOf));
   return causes.flatMap((cause) => {
-    const cases = failures.filter((testCase) => kind.sameCause(testCase) === cause);
+    const cases = failures.filter((testCase) => kind.causeKeyOf(testCase) === cause);
     if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [wholeClusterSuspect]);
-    // Nodes, the balancer and other environments get separate claims.
+    // Each kind of suspect (`factor`) gets a separate claim: nodes, the balancer, and other environments.
     const factors = unique(cases.map((testCase) => suspectOf(testCase).factor));
     return factors.flatMap((factor) => {
       const casesOfFactor = cases.filter((testCase) => suspectOf(testCase).factor === factor);

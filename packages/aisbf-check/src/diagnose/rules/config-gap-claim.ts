@@ -22,8 +22,10 @@ import type { Claim } from '../rule.js';
 // This file builds the claim (the proposed finding) for a gap. `testCase.cell` holds the node, check and route of a test case.
 
 /**
- * Selects the failed comparisons between nodes that the gap explains. Besides the comparisons of the nodes that lack the items, these are
- * comparisons without a majority, and comparisons in which a node differs from the majority only by having more items.
+ * Selects the failed comparisons between nodes that the gap explains. A comparison is selected in 3 cases:
+ * - Its node lacks the items.
+ * - Its node has the items, and no value has a majority.
+ * - Its node has the items, and differs from the majority only by having more.
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   return differences.filter((testCase) => {
@@ -36,7 +38,7 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
     // A `consistency` comparison is declared by the user, and may be about something else.
     const diffMentions = (id: string): boolean => dataStrings(testCase, 'diff').some((line) => line.includes(id));
     if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
-    // An operator who adds members to an empty autoselect (a route that picks a model) often changes its fallback too.
+    // An autoselect is a route that picks a model. If it was filled on only some nodes, its fallback model often differs too.
     const isFilledAutoselect = comparedListing === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
     return dataFlag(testCase, 'hasOnlyMore') || isFilledAutoselect;
   });
@@ -48,7 +50,7 @@ const namesOf = (items: ConfigGap['items']): readonly string[] =>
 function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedFinding {
   const id = 'node-config-differs';
   const [item = ''] = namesOf(items);
-  // A node that returned no listing may have the item too. The title must then not say that only the known owners have it.
+  // A node that returned no listing may have the item too. The title must then not say that only the nodes in `having` have it.
   const isEveryNodeKnown = having.length + lacking.length === probedNodesOf(view).length;
   if (having.length > lacking.length || !isEveryNodeKnown)
     return { id, variant: 'lacks-item', values: { item, owners: joinNamesShort(having) } };
@@ -70,7 +72,7 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
  * One claim for all nodes that lack what a declared route needs.
  *
  * @param differences the result of {@link differencesOf}
- * @param effects what else fails on the lacking nodes because their files differ
+ * @param effects the other test cases that fail on the lacking nodes because their configuration differs
  */
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
   const { items, having, lacking, routes } = gap;

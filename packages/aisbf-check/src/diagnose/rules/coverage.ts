@@ -6,8 +6,8 @@ import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../describe/describe-finding.js';
 
 /**
- * Returns a finding if the cluster file declares no user identity. Without one, no request needs the database, so a node that fell back to
- * its own SQLite file looks healthy. A run that was narrowed on purpose gets no such finding.
+ * Returns a finding if the cluster file declares no user identity. Only requests of users need the database. Without them, a node that
+ * fell back to its own SQLite file looks healthy. A filtered or sharded run gets no such finding.
  */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
   // A cluster without authentication has no user to declare; its report lists the database as not tested.
@@ -20,7 +20,7 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
       ...describeFinding({ id: 'coverage-too-small', values: { example: DECLARATIONS.user.example } }, suspects),
       culprits: suspects,
       evidence: {
-        // No test case failed, so there is nothing to count, with the suspect (`inside`) or without it (`outside`).
+        // These count the failures with the suspect (`inside`) and without it (`outside`). No test case failed, so both are 0.
         inside: { failed: 0, of: 0 },
         outside: { failed: 0, of: 0 },
         facts: [

@@ -27,9 +27,8 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimsForSwappedTokens } from './exchanged-tokens.js';
 
-// This rule returns claims (proposed findings) for identities whose token every node rejects. An identity is a token in the cluster file,
-// declared as either a user's token or a global one. `view.cells` holds the test cases, and `testCase.cell` their node and identity.
-// `tokenAcceptanceCases` returns the test cases that ask whether a node accepts an identity, whether they passed or not.
+// This rule returns claims (proposed findings) for identities whose token every node rejects.
+// An identity is a token in the cluster file, declared as either a user's token or a global one. `view.cells` holds the test cases.
 
 /** A mistake in a declared identity, with the reasons for rejection that reveal it. */
 interface CredentialMistake {
@@ -54,7 +53,7 @@ interface AuthFacts {
   readonly onOtherDatabase: ReadonlySet<string>;
 }
 
-/** A `consistency` test case names no identity itself. Its entry in the cluster file, whose id is in `part`, names one under `as`. */
+/** Returns the identity of a test case. For the check `consistency`, it is the `as` of the cluster file's entry with the id `part`. */
 function identityUsedBy(view: RunView, testCase: JudgedCase): string | undefined {
   const { identity, part } = testCase.cell;
   if (identity !== undefined) return identity;
@@ -69,40 +68,41 @@ function kindShownByRefusals(cases: readonly JudgedCase[]): 'global' | 'user' | 
   return undefined;
 }
 
-/** Returns the blocked test cases, unless another accepted identity of the same kind could have replaced this one. */
-function blockedWithoutIdentity(view: RunView, known: AuthFacts, id: string): readonly JudgedCase[] {
+/** Returns all blocked test cases. The list is empty if an accepted identity of the same kind could have replaced the identity `id`. */
+function blockedWithoutIdentity(view: RunView, authFacts: AuthFacts, id: string): readonly JudgedCase[] {
   const refused = tokenAcceptanceCases(view).filter((testCase) => testCase.cell.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
   const trueKind = kindShownByRefusals(refused) ?? declaredKind;
-  const others = view.ctx.cluster.identities.filter(
-    (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && known.accepted.has(other.id),
+  const substitutes = view.ctx.cluster.identities.filter(
+    (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && authFacts.accepted.has(other.id),
   );
-  const hasSubstitute = (kind: string | undefined): boolean => others.some((other) => other.kind === kind);
+  const hasSubstitute = (kind: string | undefined): boolean => substitutes.some((other) => other.kind === kind);
   return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlockedByOtherFailure);
 }
 
 /** Returns the test cases that failed or had no result because the nodes reject this identity. */
-function explainedCases(view: RunView, known: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
+function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
   const casesOfIdentity = view.cells.filter((testCase) => identityUsedBy(view, testCase) === id);
-  // A token that is declared as the wrong kind is rejected, or accepted, on other paths than its declaration predicts.
-  const refusedHere = casesOfIdentity.filter(
+  // A token that is declared as the wrong kind also contradicts its database row (`row-differs`).
+  // Nodes then reject it where it should work (`refused`), and accept it where it should not (`let-in`).
+  const failuresOfIdentity = casesOfIdentity.filter(
     (testCase) =>
       wasRejectedAs(testCase, ...refusals) ||
       failedWith(testCase, 'row-differs') ||
       (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
   );
   const refusedChats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused');
-  // For a user, an unknown token in a test case without an identity is not attributed to that user.
+  // Some test cases name no identity. An `unknown-token` rejection in such a test case is not blamed on a user.
   const attributableRefusals = isUser(view, id) ? refusals.filter((refusal) => refusal !== 'unknown-token') : refusals;
   const refusedWithoutIdentity = view.cells.filter(
     (testCase) => testCase.cell.identity === undefined && wasRejectedAs(testCase, ...attributableRefusals),
   );
   return [
-    ...refusedHere,
+    ...failuresOfIdentity,
     ...casesOfIdentity.filter(isBlockedByOtherFailure),
     ...refusedChats,
     ...refusedWithoutIdentity,
-    ...blockedWithoutIdentity(view, known, id),
+    ...blockedWithoutIdentity(view, authFacts, id),
   ];
 }
 
@@ -119,7 +119,7 @@ function findingFor(view: RunView, identity: string, { id }: CredentialMistake):
 
 function claimFor(
   view: RunView,
-  known: AuthFacts,
+  authFacts: AuthFacts,
   id: string,
   mistake: CredentialMistake,
   cases: readonly JudgedCase[],
@@ -135,29 +135,31 @@ function claimFor(
       ...ownerFacts(view, id),
     ],
     next: identityProbeCommand(view, node, id),
-    explains: explainedCases(view, known, id, mistake.refusals),
+    explains: explainedCases(view, authFacts, id, mistake.refusals),
     ...(mayBeClusterWide ? MAY_BE_CLUSTER_WIDE : {}),
   });
 }
 
-function claimsForIdentity(view: RunView, known: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
-  const cases = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === id && known.authenticatingNodes.has(cell.node ?? ''));
+function claimsForIdentity(view: RunView, authFacts: AuthFacts, id: string, mistake: CredentialMistake): readonly Claim[] {
+  const cases = tokenAcceptanceCases(view).filter(({ cell }) => cell.identity === id && authFacts.authenticatingNodes.has(cell.node ?? ''));
   const refused = cases.filter((testCase) => wasRejectedAs(testCase, ...mistake.refusals));
   if (refused.length === 0 || cases.some(isPassedCase)) return [];
-  if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, known, id, mistake, refused, { mayBeClusterWide: false })];
+  if (mistake.id !== 'token-unknown-everywhere') return [claimFor(view, authFacts, id, mistake, refused, { mayBeClusterWide: false })];
 
   // A node on another database rejects the token of every user, so it says nothing about this token.
-  const relevantRefusals = isUser(view, id) ? refused.filter((testCase) => !known.onOtherDatabase.has(testCase.cell.node ?? '')) : refused;
+  const relevantRefusals = isUser(view, id)
+    ? refused.filter((testCase) => !authFacts.onOtherDatabase.has(testCase.cell.node ?? ''))
+    : refused;
   const otherFailures = cases.filter((testCase) => !refused.includes(testCase) && isFailedCase(testCase));
   if (relevantRefusals.length === 0 || otherFailures.length > 0) return [];
   const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
-  const isPeerAccepted = peers.some((other) => known.accepted.has(other.id));
+  const isPeerAccepted = peers.some((other) => authFacts.accepted.has(other.id));
   // If all of several users are rejected, no single token is the cause.
   if (isUser(view, id) && peers.length > 0 && !isPeerAccepted) return [];
-  return [claimFor(view, known, id, mistake, relevantRefusals, { mayBeClusterWide: !isPeerAccepted })];
+  return [claimFor(view, authFacts, id, mistake, relevantRefusals, { mayBeClusterWide: !isPeerAccepted })];
 }
 
-/** True if a node rejected a user's token as unknown outside the users' paths. That rules out a proxy which changes only those paths. */
+/** True if a node rejected a user's token as unknown outside `/api/u/`. A proxy that changes only `/api/u/` is then not the cause. */
 const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
   probedNodesOf(view)
     .flatMap((node) => exchangesWith(view, node))
@@ -165,9 +167,9 @@ const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
     .some(({ reading }) => reading.refusal === 'unknown-token');
 
 /** Makes one claim for all users if the nodes read the declared database, but reject the token of every user as unknown. */
-function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
+function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[] {
   const cases = tokenAcceptanceCases(view).filter(
-    ({ cell }) => isUser(view, cell.identity) && known.authenticatingNodes.has(cell.node ?? ''),
+    ({ cell }) => isUser(view, cell.identity) && authFacts.authenticatingNodes.has(cell.node ?? ''),
   );
   const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const readsDeclaredDatabase = casesOfCheck(view, 'shared-database').some(
@@ -180,7 +182,7 @@ function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
       suspects: [{ factor: 'store', level: 'mysql' }],
       facts: [`every node rejects the tokens of ${users.join(', ')} as unknown`, 'the nodes accept a new token in the declared database'],
       explains: [
-        ...users.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
+        ...users.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),
       ],
       ...(rejectsUsersOnOtherPaths(view) ? {} : MAY_BE_CLUSTER_WIDE),
@@ -188,10 +190,10 @@ function claimsForAllUsers(view: RunView, known: AuthFacts): readonly Claim[] {
   ];
 }
 
-/** Makes one claim if the nodes reject all of several global tokens as unknown, because one list holds them all. */
-function claimsForAllGlobalTokens(view: RunView, known: AuthFacts): readonly Claim[] {
+/** Makes one claim if there are several global tokens and the nodes reject all as unknown. A node keeps all of them in one list. */
+function claimsForAllGlobalTokens(view: RunView, authFacts: AuthFacts): readonly Claim[] {
   const cases = tokenAcceptanceCases(view).filter(
-    (testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''),
+    (testCase) => isGlobalCase(view, testCase) && authFacts.authenticatingNodes.has(testCase.cell.node ?? ''),
   );
   const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const [first, second] = identities;
@@ -203,7 +205,7 @@ function claimsForAllGlobalTokens(view: RunView, known: AuthFacts): readonly Cla
       suspects: identities.map((id) => ({ factor: 'identity', level: id })),
       facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
       next: identityProbeCommand(view, node, first),
-      explains: identities.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
+      explains: identities.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
     }),
   ];
 }
@@ -212,18 +214,18 @@ function claimsForAllGlobalTokens(view: RunView, known: AuthFacts): readonly Cla
 export const credentials: Rule = {
   id: 'credentials',
   propose(view) {
-    const known: AuthFacts = {
+    const authFacts: AuthFacts = {
       accepted: acceptedIdentities(view),
       authenticatingNodes: new Set(nodesWithAuthSignal(view)),
       onOtherDatabase: nodesOnOtherDatabase(view),
     };
     const claims = view.ctx.cluster.identities.flatMap(({ id }) =>
-      MISTAKES.flatMap((mistake) => claimsForIdentity(view, known, id, mistake)),
+      MISTAKES.flatMap((mistake) => claimsForIdentity(view, authFacts, id, mistake)),
     );
     return [
       ...claims,
-      ...claimsForAllUsers(view, known),
-      ...claimsForAllGlobalTokens(view, known),
+      ...claimsForAllUsers(view, authFacts),
+      ...claimsForAllGlobalTokens(view, authFacts),
       ...claimsForSwappedTokens(view, claims),
     ];
   },

@@ -9,12 +9,15 @@ import type { Rule } from '../rule.js';
 // A neighbour is another environment that the cluster file declares. `cell.part` says which step of a check a test case is.
 
 /** True if chats have shown that no node stores its responses under the declared prefix. */
-function areResponsesElsewhere(view: RunView): boolean {
+function isDeclaredPrefixUnused(view: RunView): boolean {
   const writes = casesOfCheck(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
   return !writes.some(isPassedCase) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
 }
 
-/** True if a chat sent to the neighbour has settled whether the neighbour writes under our prefix. Such writes have their own finding. */
+/**
+ * True if a chat sent to the neighbour has shown whether the neighbour writes under our prefix. Such writes have their own finding.
+ * The reason `nowhere` means that the response to that chat was found under no prefix.
+ */
 const isProbed = (view: RunView, neighbour: string): boolean =>
   casesOfCheck(view, 'prefix-isolation').some(
     (testCase) =>
@@ -27,12 +30,12 @@ export const defaultResponsePrefix: Rule = {
   id: 'default-response-prefix',
   propose(view) {
     // This test case scans Redis for the keys of other environments.
-    const sweep = casesOfCheck(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
-    if (sweep === undefined || areResponsesElsewhere(view)) return [];
-    const neighbours = dataStrings(sweep, 'possibleSharers').filter((name) => !isProbed(view, name));
-    const prefixOfOurNode = dataString(sweep, 'prefix');
-    const undeclared = dataStrings(sweep, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
-    if (neighbours.length + undeclared.length === 0) return [];
+    const keyScan = casesOfCheck(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
+    if (keyScan === undefined || isDeclaredPrefixUnused(view)) return [];
+    const neighbours = dataStrings(keyScan, 'possibleSharers').filter((name) => !isProbed(view, name));
+    const prefixOfOurNode = dataString(keyScan, 'prefix');
+    const undeclaredPrefixes = dataStrings(keyScan, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
+    if (neighbours.length === 0 && undeclaredPrefixes.length === 0) return [];
     const prefix = view.ctx.contract.defaultResponsePrefix;
     const [neighbour = 'the other environment'] = neighbours;
     const hasProbe = view.ctx.cluster.neighbours.some(({ name, probe }) => name === neighbour && probe !== undefined);
@@ -42,8 +45,8 @@ export const defaultResponsePrefix: Rule = {
       facts: [
         `the response prefix of this cluster is the default, ${prefix}; another cache prefix does not change it`,
         ...(neighbours.length > 0 ? [`no response prefix is declared or seen for ${joinAllNames(neighbours)}`] : []),
-        ...(undeclared.length > 0
-          ? [`keys under ${joinAllNames(undeclared)} show an undeclared environment; no response prefix is seen for it`]
+        ...(undeclaredPrefixes.length > 0
+          ? [`keys under ${joinAllNames(undeclaredPrefixes)} show an undeclared environment; no response prefix is seen for it`]
           : []),
       ],
       next: scanKeysCommand(view, `${prefix}*`),

@@ -9,8 +9,8 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { findMatches } from './matches.js';
 
-// The catalogue defines every finding. A definition may say declaratively when it applies (`detect`), and may have variants with other
-// wordings. A match is a group of failed test cases that meets such a condition. Each match becomes a claim, which is a proposed finding.
+// The catalogue defines every finding. A definition may have a `detect` condition, which says when the finding applies.
+// A match is a group of failed test cases that meets such a condition. This file turns each match into a claim (a proposed finding).
 
 /** A title shows this in place of a value that the run record lacks. */
 const UNKNOWN_VALUE = '?';
@@ -18,7 +18,7 @@ const UNKNOWN_VALUE = '?';
 /** Builds the claim for a match. The optional callbacks of `explanation` replace the default suspects, facts and next command. */
 function claimFor(definition: CatalogueEntry, match: Match, variants: readonly string[], explanation: Explanation): Claim {
   const { id } = definition;
-  // A refinement is a variant that is applied on top of the chosen ones.
+  // A variant is another wording of a finding. A refinement is a variant that is applied on top of those in `variants`.
   const [refinement] = Object.entries(definition.variants ?? {}).find(([, variant]) => variant.refinesWhen?.(match)) ?? [];
   const values = mapValues(definition.values ?? {}, (compute) => compute(match) || UNKNOWN_VALUE);
   const suspects = explanation.suspects?.(match) ?? match.suspects;

@@ -7,27 +7,27 @@ import { type ConfigItem, declaredItems, itemName, itemStateIn, nodeListings } f
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A rotation spreads chats over member providers. An autoselect picks one of its members, which may be rotations. This rule returns
-// a claim (a proposed finding) for each one without members. `view.cells` holds the test cases, and `testCase.cell.route` their route.
+// A rotation spreads chats over member providers. An autoselect picks one of its members, which may be rotations.
+// This rule returns a claim (a proposed finding) for each rotation or autoselect without members. `view.cells` holds the test cases.
 
 /** @param routes the declared routes that call the rotation or autoselect `item` */
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
-  const emptyOn = nodeListings(view).filter((listings) => itemStateIn(listings, item) === 'empty');
+  const listingsWhereEmpty = nodeListings(view).filter((listings) => itemStateIn(listings, item) === 'empty');
   // If some node has members, the nodes differ, and the inventory rule names those that lack them.
-  if (emptyOn.length === 0 || nodeListings(view).some((listings) => itemStateIn(listings, item) === 'usable')) return [];
+  if (listingsWhereEmpty.length === 0 || nodeListings(view).some((listings) => itemStateIn(listings, item) === 'usable')) return [];
   const hasCompletedChat = directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && isPassedCase(chat));
   if (hasCompletedChat) return [];
-  const rotations = item.kind === 'autoselect' ? (emptyOn[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
-  const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${joinAllNames(rotations)})`;
-  // If an autoselect has only empty rotations, the operator must fill one of those.
-  const toFill: ConfigItem = rotations[0] === undefined ? item : { kind: 'rotation', id: rotations[0] };
+  const emptyRotations = item.kind === 'autoselect' ? (listingsWhereEmpty[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
+  const contents = emptyRotations.length === 0 ? 'has no members' : `has only rotations without members (${joinAllNames(emptyRotations)})`;
+  // If an autoselect has only empty rotations, the operator must fill a rotation and not the autoselect.
+  const itemToFill: ConfigItem = emptyRotations[0] === undefined ? item : { kind: 'rotation', id: emptyRotations[0] };
   const claim = makeClaim('empty-routes', {
     finding: {
       id: 'route-empty',
-      values: { item: itemName(toFill), file: toFill.kind === 'rotation' ? 'rotations.json' : 'autoselect.json' },
+      values: { item: itemName(itemToFill), file: itemToFill.kind === 'rotation' ? 'rotations.json' : 'autoselect.json' },
     },
     suspects: routes.map((route) => ({ factor: 'route', level: route })),
-    facts: [`the ${itemName(item)} ${contents} on ${plural(emptyOn.length, 'node')}, so it cannot serve a chat`],
+    facts: [`the ${itemName(item)} ${contents} on ${plural(listingsWhereEmpty.length, 'node')}, so it cannot serve a chat`],
     explains: view.cells.filter(
       (testCase) =>
         routes.includes(testCase.cell.route ?? '') &&

@@ -18,26 +18,29 @@ const FAILURE_CODES = [
   'all-providers-failed',
   'gateway-error',
   'unexpected-status',
-  'garbage',
+  'garbage', // The response has an unexpected body.
 ] as const satisfies readonly string[];
 
-const isSlow = (testCase: JudgedCase): boolean => failedWith(testCase, 'too-slow');
+const exceedsLatencyLimit = (testCase: JudgedCase): boolean => failedWith(testCase, 'too-slow');
 
 /** True if the chat timed out or exceeded its route's latency limit. Nodes that wait for a dependency can cause either. */
-const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || isSlow(testCase);
+const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) || exceedsLatencyLimit(testCase);
 
-const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isLate(testCase);
+const isFailure = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isSlowOrTimedOut(testCase);
 
 /** Chooses the wording of the finding and its advice by what all failures have in common. */
 function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
   if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
-  if (failures.every(isLate)) return 'hangs';
+  if (failures.every(isSlowOrTimedOut)) return 'hangs';
   const errorClass = majorityErrorClass(errorResponsesOf(view, failures))?.id;
   return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
 }
 
-/** Names the providers as alternative suspects (`rivals`), because all may have failed at once. Internal errors of nodes rule that out. */
-function alternatives(variant: ReturnType<typeof variantFor>, providers: readonly string[]): Pick<ClaimParts, 'attribution' | 'rivals'> {
+/** All providers may have failed at once, so they are equally likely suspects (`aliased`). Internal errors of nodes rule that out. */
+function alternativeSuspects(
+  variant: ReturnType<typeof variantFor>,
+  providers: readonly string[],
+): Pick<ClaimParts, 'attribution' | 'rivals'> {
   if (variant === 'server-error') return {};
   return { attribution: 'aliased', rivals: [providers.map((provider) => ({ factor: 'provider', level: provider }))] };
 }
@@ -49,15 +52,15 @@ const formatCodeCounts = (cases: readonly JudgedCase[]): string =>
 
 function propose(view: RunView): readonly Claim[] {
   const faultyNodes = brokenNodes(view);
-  const nodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
-  const chats = directChats(view).filter(({ cell }) => nodes.includes(cell.node ?? ''));
-  const failures = chats.filter(isBroken);
+  const healthyNodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
+  const chats = directChats(view).filter(({ cell }) => healthyNodes.includes(cell.node ?? ''));
+  const failures = chats.filter(isFailure);
   const failuresWithOneProvider = failures.filter((testCase) => providersOf(testCase).length === 1);
   const providers = unique(failuresWithOneProvider.flatMap(providersOf));
-  const failsOnEveryNode = nodes.length > 0 && nodes.every((node) => failures.some(({ cell }) => cell.node === node));
+  const failsOnEveryNode = healthyNodes.length > 0 && healthyNodes.every((node) => failures.some(({ cell }) => cell.node === node));
   if (!failsOnEveryNode || providers.length < 2 || chats.some(isPassedCase)) return [];
-  // If all chats complete but are late, the finding about slow nodes covers them.
-  if (failures.every(isSlow)) return [];
+  // If all chats complete but exceed their latency limit, the finding about slow nodes covers them.
+  if (failures.every(exceedsLatencyLimit)) return [];
   // If this run cannot reach MySQL or Redis either, that already explains the failures.
   if (view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   const variant = variantFor(view, failures);
@@ -71,12 +74,12 @@ function propose(view: RunView): readonly Claim[] {
         ...errorResponseFacts(view, failures),
       ],
       explains: [
-        ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),
+        ...view.cells.filter((testCase) => isFailure(testCase) && (testCase.cell.route !== undefined || isSlowOrTimedOut(testCase))),
         ...view.cells.filter(isBlockedByOtherFailure),
-        ...balancerReadsExplainedBy(view, nodes),
+        ...balancerReadsExplainedBy(view, healthyNodes),
       ],
       comparedWith: 'same-checks',
-      ...alternatives(variant, providers),
+      ...alternativeSuspects(variant, providers),
     }),
   ];
 }

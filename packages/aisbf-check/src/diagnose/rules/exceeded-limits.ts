@@ -16,7 +16,7 @@ import type { Claim } from '../rule.js';
 // This file returns claims (proposed findings) for routes that are too slow or too expensive everywhere.
 // `testCase.cell` holds the route and node of a test case, and whether it went to the node directly (`entry`).
 
-/** `key` is the limit's name in a route's `expect`. `field` is where a result stores the measured value; it stores the limit in `max`. */
+/** `key` is the name of the limit in a route's `expect`. `field` is the field of a test result that holds the measured value. */
 const LIMITS = [
   { check: 'latency', code: 'too-slow', key: 'maxLatencyMs', field: 'ms', name: 'latency', unit: 'ms' },
   { check: 'cost', code: 'too-expensive', key: 'maxTokens', field: 'tokens', name: 'token usage', unit: 'tokens' },
@@ -24,13 +24,13 @@ const LIMITS = [
 
 type Limit = (typeof LIMITS)[number];
 
-/** A limit must be exceeded on this many nodes, unless the cluster has fewer. */
+/** A route is reported if it exceeds a limit on at least this many nodes, or on all nodes of a smaller cluster. */
 const MIN_FAILING_NODES = 2;
 
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
-  const values = failures.map((testCase) => dataNumber(testCase, field));
+  const measuredValues = failures.map((testCase) => dataNumber(testCase, field));
   const limit = Math.max(...failures.map((testCase) => dataNumber(testCase, 'max')));
-  const range = unique([Math.min(...values), Math.max(...values)]).join(' to ');
+  const range = unique([Math.min(...measuredValues), Math.max(...measuredValues)]).join(' to ');
   const providers = unique(failures.flatMap(providersOf));
   return makeClaim('exceeded-limits', {
     finding: { id: 'route-expectation-fails', variant: 'limit', values: { key, name } },
@@ -52,13 +52,13 @@ export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<Ca
   return LIMITS.flatMap((limit) =>
     [...groupedBy(casesOfCheck(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {
       const failures = cases.filter((testCase) => failedWith(testCase, limit.code) && !explained.has(testCase.id));
-      const direct = cases.filter(({ cell }) => cell.entry === 'direct');
+      const directCases = cases.filter(({ cell }) => cell.entry === 'direct');
       // An interrupted test case might still have stayed within the limit.
       const mayBeWithinLimit = (testCase: JudgedCase): boolean =>
         isPassedCase(testCase) || dataString(testCase, 'because') === 'interrupted';
       const failingNodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
       const failsOnEnoughNodes = failingNodes.length >= Math.min(MIN_FAILING_NODES, view.ctx.cluster.nodes.length);
-      if (!failsOnEnoughNodes || direct.some(mayBeWithinLimit)) return [];
+      if (!failsOnEnoughNodes || directCases.some(mayBeWithinLimit)) return [];
       return [claimFor(limit, route, failures)];
     }),
   );

@@ -8,16 +8,16 @@ import type { Claim } from '../rule.js';
 // This file detects identities in the cluster file that were given each other's tokens. A claim is a proposed finding.
 
 /**
- * Returns the identity among `others` to which the token of `id` really belongs. MySQL names the owner of a user's token. A global token
- * has no owner there, so it can be attributed only if exactly one of the others is global.
+ * Returns the identity among `otherIds` that really owns the token of `id`. MySQL names the owner of a user's token.
+ * A global token has no owner in MySQL, so its owner is known only if `otherIds` has exactly one global identity.
  */
-function realOwnerOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {
-  const owner = ownerOf(view, id);
-  if (owner !== undefined) return others.find((other) => identityOf(view, other)?.username === owner);
+function realOwnerOf(view: RunView, claim: Claim, id: string, otherIds: readonly string[]): string | undefined {
+  const ownerUsername = ownerOf(view, id);
+  if (ownerUsername !== undefined) return otherIds.find((other) => identityOf(view, other)?.username === ownerUsername);
   const isGlobal = casesWithIds(view, claim.explains).some(
     (testCase) => testCase.cell.identity === id && wasRejectedAs(testCase, 'global-token-on-user-path'),
   );
-  const globals = others.filter((other) => identityOf(view, other)?.kind === 'global');
+  const globals = otherIds.filter((other) => identityOf(view, other)?.kind === 'global');
   return isGlobal && globals.length === 1 ? globals[0] : undefined;
 }
 
@@ -34,15 +34,15 @@ function cycleFrom(start: string, realOwners: ReadonlyMap<string, string>): read
 
 /**
  * Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets.
- * @param claims the claims about single rejected identities; each names its identity as the `level` of its suspect (`culprits`)
+ * @param claims one claim for each rejected identity; `finding.culprits[].level` is the id of that identity
  */
 export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level: id }) => [id, claim] as const)));
   const ids = [...claimByIdentity.keys()];
   const realOwners = new Map<string, string>();
   for (const [id, claim] of claimByIdentity) {
-    const others = ids.filter((other) => other !== id);
-    const owner = realOwnerOf(view, claim, id, others);
+    const otherIds = ids.filter((other) => other !== id);
+    const owner = realOwnerOf(view, claim, id, otherIds);
     if (owner !== undefined) realOwners.set(id, owner);
   }
   // Each cycle is found once from each of its members. Only the copy that starts with the smallest id is kept.

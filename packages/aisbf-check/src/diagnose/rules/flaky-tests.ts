@@ -9,10 +9,9 @@ import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// This file returns claims (proposed findings) for checks with many flaky tests. `view.cells` holds the test cases; each has its
-// node, route and identity in `cell`, and its result in `verdict`. A suspect is a component with a kind (`factor`) and a name (`level`).
+// This file returns claims (proposed findings) for checks with many flaky tests. `view.cells` holds the test cases.
 
-/** A check gets a finding from this many flaky tests on. */
+/** A check gets a finding if it has at least this many flaky tests. */
 const MIN_FLAKY_TESTS = 4;
 
 /** For each kind of component, `namesIn` returns the components that a test case involves. */
@@ -24,8 +23,8 @@ const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn:
   { factor: 'identity', namesIn: ({ cell }) => (cell.identity === undefined ? [] : [cell.identity]) },
 ];
 
-/** Returns the components that take part in every flaky test of a check, but not in all tests of that check. */
-function sharedBy(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
+/** Returns the components that take part in every flaky test of a check, but not in all of its tests. `level` is a component's name. */
+function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
   return COMPONENT_KINDS.flatMap(({ factor, namesIn }) => {
     const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((testCase) => namesIn(testCase).includes(name));
     return unique(flaky.flatMap(namesIn))
@@ -34,8 +33,8 @@ function sharedBy(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): rea
   });
 }
 
-/** True if the latency is within its limit once the time is subtracted in which this process (the `observer`) waited for a CPU. */
-function isLateFromLoad({ record }: RunView, testCase: JudgedCase): boolean {
+/** True if the test case exceeded its latency limit only by the time that this process (the `observer`) spent waiting for a CPU. */
+function isLateFromLocalCpuLoad({ record }: RunView, testCase: JudgedCase): boolean {
   const limitMs = dataNumber(testCase, 'max');
   const cpuWaitShare = record.ended?.observer?.waitingShare ?? 0;
   const correctedMs = dataNumber(testCase, 'ms') * (1 - cpuWaitShare);
@@ -47,7 +46,7 @@ const isLateFromSlowComponent = (testCase: JudgedCase, slownessClaims: readonly 
   dataNumber(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
 
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
-  const shared = sharedBy(flaky, casesOfCheck(view, check));
+  const shared = sharedComponents(flaky, casesOfCheck(view, check));
   const names = shared.map(({ factor, level }) => (factor === 'entry' ? 'the balancer' : `${factor} ${level}`));
   return makeClaim('flaky-tests', {
     finding: { id: 'tests-flaky', values: { count: flaky.length, check } },
@@ -75,7 +74,7 @@ export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]
     (testCase) =>
       testCase.verdict.flaky === true &&
       !explained.has(testCase.id) &&
-      !isLateFromLoad(view, testCase) &&
+      !isLateFromLocalCpuLoad(view, testCase) &&
       !isLateFromSlowComponent(testCase, slownessClaims),
   );
   const flakyByCheck = [...groupedBy(flaky, ({ cell }) => cell.check)];

@@ -33,8 +33,8 @@ import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
 // This rule returns claims (proposed findings) for nodes whose configuration or version differs from that of the others.
-// A comparison is a test case that compares one item of one node with the other nodes, or with a declared value. `testCase.cell` names the
-// node, the check and the item (`part`), such as `providers` or `version`.
+// A comparison is a test case that compares one item of a node with the other nodes, or with a declared value.
+// `testCase.cell.part` names the compared item, such as `providers` or `version`.
 
 const comparisons = memoizePerObject((view: RunView): readonly JudgedCase[] => [
   ...casesOfCheck(view, 'same-inventory'),
@@ -49,16 +49,16 @@ const isUnknownRouteOrProvider = (testCase: JudgedCase): boolean => failedWith(t
 const isOnUserRoute = (testCase: JudgedCase): boolean => dataString(testCase, 'kind')?.startsWith('user-') === true;
 
 /** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
-const isUserOnOpenNode = (view: RunView, testCase: JudgedCase): boolean =>
+const isUserOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean =>
   isUser(view, testCase.cell.identity) && nodesWithoutAuth(view).has(testCase.cell.node ?? '');
 
-/** Returns the chats over global routes that this node does not know and another node serves. They show which side of a difference is wrong. */
+/** Returns the chats that fail because this node lacks a global route, although another node serves that route. */
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
     (testCase) =>
       isUnknownRouteOrProvider(testCase) &&
       !isOnUserRoute(testCase) &&
-      !isUserOnOpenNode(view, testCase) &&
+      !isUserOnNodeWithoutAuth(view, testCase) &&
       sameChatOnEachNode(view, testCase).some(isPassedCase),
   );
 
@@ -66,12 +66,12 @@ const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => uni
 
 const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
 
-/** Returns the test cases that fail or are skipped because the files of a node differ in these comparisons. */
+/** Returns the test cases that fail or are skipped because the node's configuration has these differences. */
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
   // The cache test chats over a provider, so it is affected if the providers differ.
-  const cache = providersDiffer
+  const cacheCases = providersDiffer
     ? casesOfCheck(view, 'shared-cache').filter(
         (testCase) => (testCase.cell.node === node && isFailedCase(testCase)) || dataString(testCase, 'because') === 'endpoint-differs',
       )
@@ -85,38 +85,42 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
     ),
     // These are the reads of cache entries that this node should have written.
     ...cacheReadsDependingOn(view, [node]),
-    ...cache,
+    ...cacheCases,
     ...balancerChatsExplainedBy(view, node, isUnknownRouteOrProvider),
   ];
 }
 
-/** A node that differs from the rest. `differences` are its failed comparisons, and `alsoExplains` those that it causes on other nodes. */
+/** A node that differs from the other nodes. */
 interface Drift {
   readonly node: string;
+  /** The failed comparisons of this node. */
   readonly differences: readonly JudgedCase[];
+  /** The comparisons that fail on other nodes because of this node. */
   readonly alsoExplains: readonly JudgedCase[];
 }
 
-/** Returns a key that is equal for nodes which differ from the rest in the same way. Any other node gets a key of its own. */
+/** Returns a key that is equal for nodes which differ from the majority in the same way. Any other node gets a unique key. */
 function groupKeyOf({ node, differences }: Drift): string {
-  const shared = differences.filter((testCase) => failedWith(testCase, 'differs'));
-  const isComparable = shared.length > 0 && shared.length === differences.length;
-  if (!isComparable) return JSON.stringify(node);
+  const differencesFromMajority = differences.filter((testCase) => failedWith(testCase, 'differs'));
+  const canBeGrouped = differencesFromMajority.length > 0 && differencesFromMajority.length === differences.length;
+  if (!canBeGrouped) return JSON.stringify(node);
   // The field `nodes` of a comparison lists the nodes that have the same value as this one.
-  return JSON.stringify(shared.map((testCase) => [testCase.cell.check, testCase.cell.part, dataStrings(testCase, 'nodes')]));
+  return JSON.stringify(
+    differencesFromMajority.map((testCase) => [testCase.cell.check, testCase.cell.part, dataStrings(testCase, 'nodes')]),
+  );
 }
 
 function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
   const nodes = group.map(({ node }) => node);
   const failures = group.flatMap(({ differences }) => differences);
-  const missing = unique(nodes.flatMap((node) => chatsOverMissingRoutes(view, node)).flatMap(({ cell }) => cell.route ?? []));
+  const missingRoutes = unique(nodes.flatMap((node) => chatsOverMissingRoutes(view, node)).flatMap(({ cell }) => cell.route ?? []));
   const isSingleNode = nodes.length === 1;
   return makeClaim('inventory', {
     finding: { id: failures.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: nodes.map(nodeSuspect),
     facts: [
       `${joinAllNames(nodes)} ${isSingleNode ? 'differs' : 'agree with each other, and differ from the rest'} in: ${comparedItemsOf(failures).join(', ') || 'the routes it knows'}`,
-      ...(missing.length > 0 ? [`${isSingleNode ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
+      ...(missingRoutes.length > 0 ? [`${isSingleNode ? 'it alone does' : 'they alone do'} not know: ${missingRoutes.join(', ')}`] : []),
     ],
     explains: [
       ...group.flatMap(({ node, differences, alsoExplains }) => [
@@ -134,17 +138,17 @@ function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
  * another version, because the finding about the version says more.
  */
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
-  const versions = failures.filter(isVersion);
+  const versionFailures = failures.filter(isVersion);
   const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
-  const gaps = configGaps(view).filter(({ lacking }) => !versions.some(({ cell }) => lacking.includes(cell.node ?? '')));
+  const gaps = configGaps(view).filter(({ lacking }) => !versionFailures.some(({ cell }) => lacking.includes(cell.node ?? '')));
   return gaps.map((gap) => {
     const gapDifferences = differencesOf(gap, differences);
-    const otherRoutes = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
+    const routesOfOtherGaps = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
     const effects = [
       ...gap.lacking.flatMap((node) => effectsOfDrift(view, node, gapDifferences)),
       ...balancerReadsExplainedBy(view, gap.lacking),
     ];
-    const effectsOfThisGap = effects.filter(({ cell }) => !otherRoutes.includes(cell.route ?? ''));
+    const effectsOfThisGap = effects.filter(({ cell }) => !routesOfOtherGaps.includes(cell.route ?? ''));
     return configGapClaim(view, gap, gapDifferences, effectsOfThisGap);
   });
 }
@@ -163,7 +167,7 @@ function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim 
   });
 }
 
-/** A title of 70 characters has this much room for the id of a `consistency` entry and its `project` expression together. */
+/** A title has 70 characters. This many are left for the id of a `consistency` entry plus its `project` (which selects the value). */
 const MAX_ID_AND_PROJECTION_LENGTH = 29;
 
 /** Chooses the title by the kind of mismatch: no value at all, another value than declared, or other rows than the database has. */
@@ -184,8 +188,8 @@ function notAsDeclaredFinding(view: RunView, item: string, failures: readonly Ju
 function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
   const checkAndItemKeys = unique(failures.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
-  return checkAndItemKeys.flatMap((name) => {
-    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === name;
+  return checkAndItemKeys.flatMap((checkAndItemKey) => {
+    const comparesSameItem = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === checkAndItemKey;
     const failuresOfItem = failures.filter(comparesSameItem);
     const part = failuresOfItem[0]?.cell.part ?? '';
     const passesSomewhere = comparisons(view).some((testCase) => comparesSameItem(testCase) && isPassedCase(testCase));
@@ -207,8 +211,8 @@ export const inventory: Rule = {
   id: 'inventory',
   propose(view) {
     const differing = comparisons(view).filter((testCase) => differs(testCase) || failedWith(testCase, 'not-as-declared'));
-    const gaps = claimsForGaps(view, differing);
-    const explainedByGaps = new Set(gaps.flatMap(({ explains }) => explains));
+    const gapClaims = claimsForGaps(view, differing);
+    const explainedByGaps = new Set(gapClaims.flatMap(({ explains }) => explains));
     const failures = differing.filter(({ id }) => !explainedByGaps.has(id));
     const withoutMajority = failures.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
     const outvotedButDeclared = outvotedDeclaredVersions(view, failures);
@@ -223,21 +227,25 @@ export const inventory: Rule = {
           !outvotedButDeclared.includes(testCase) &&
           passesOnAnotherNode(view, testCase),
       );
-      // A node that fails chats which other nodes serve is wrong, whatever the majority has.
-      const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < probedNodesOf(view).length;
-      if (differencesOfNode.length === 0 && !isShownWrong) return [];
+      // A node is certainly wrong if it lacks routes that other nodes serve, even if it belongs to the majority.
+      const isCertainlyWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < probedNodesOf(view).length;
+      if (differencesOfNode.length === 0 && !isCertainlyWrong) return [];
       // If the versions differ, the declared release decides which nodes are wrong.
       const otherVersionFailures = differencesOfNode.some(runsUndeclaredVersion)
         ? [...withoutMajority.filter(isVersion), ...outvotedButDeclared]
         : [];
       return [
-        { node, differences: differencesOfNode, alsoExplains: isShownWrong ? withoutMajority.filter(didNotPass) : otherVersionFailures },
+        {
+          node,
+          differences: differencesOfNode,
+          alsoExplains: isCertainlyWrong ? withoutMajority.filter(didNotPass) : otherVersionFailures,
+        },
       ];
     });
-    const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
+    const driftClaims = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
     return [
-      ...gaps,
-      ...groups,
+      ...gapClaims,
+      ...driftClaims,
       ...(withoutMajority.length > 0 ? [noMajorityClaim(view, withoutMajority)] : []),
       ...notAsDeclaredClaims(view),
     ];
@@ -246,7 +254,7 @@ export const inventory: Rule = {
 
 const runsUndeclaredVersion = (testCase: JudgedCase): boolean => isVersion(testCase) && failedWith(testCase, 'not-as-declared');
 
-/** Returns the failed version comparisons of nodes that run the declared release. They are outvoted, but the majority is wrong. */
+/** Returns the version comparisons that failed although their node runs the declared release. The majority is wrong in that case. */
 function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
   if (!failures.some(runsUndeclaredVersion)) return [];
   const nodesOnDeclaredRelease = casesOfCheck(view, 'same-version')

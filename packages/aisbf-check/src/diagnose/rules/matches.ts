@@ -6,15 +6,15 @@ import { memoizePerObject } from '../../model/once.js';
 import { balancerSuspect, mysqlSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import type { ComponentKind, Condition, Match, Text } from '../findings/definition.js';
 
-// A finding's definition can state a condition under which the finding applies. This file evaluates such conditions. A match is a group of
-// failed test cases that meets one, with the suspected components. A suspect has a kind (`factor`) and a name (`level`).
-// `view.cells` holds the test cases. `testCase.cell` holds what each one tested; the meaning of its `part` depends on the check.
+// A finding's definition can state a condition under which the finding applies. This file evaluates such conditions.
+// A match is a group of failed test cases that meets a condition, together with the suspected components. `view.cells` holds the test cases.
 
+/** Builds a suspect from its kind (`factor`) and its name (`level`). */
 const suspectAt = (factor: Suspect['factor'], level: string | undefined): Suspect | undefined =>
   level === undefined ? undefined : { factor, level };
 
-/** The component of each kind that a test case involves. Any test case may involve a store. */
-const COMPONENTS: Readonly<Record<ComponentKind, (testCase: JudgedCase) => Suspect | undefined>> = {
+/** Returns the component of each kind that a test case involves. Some checks store the name of an environment or store in `cell.part`. */
+const COMPONENT_FINDERS: Readonly<Record<ComponentKind, (testCase: JudgedCase) => Suspect | undefined>> = {
   node: ({ cell }) => (cell.entry === 'balancer' ? undefined : suspectAt('node', cell.node)),
   identity: ({ cell }) => suspectAt('identity', cell.identity),
   route: ({ cell }) => suspectAt('route', cell.route),
@@ -31,14 +31,14 @@ const COMPONENTS: Readonly<Record<ComponentKind, (testCase: JudgedCase) => Suspe
 const casesThatDidNotPass = memoizePerObject((view: RunView) => view.cells.filter(didNotPass));
 
 const groupByComponent = (cases: readonly JudgedCase[], kind: ComponentKind) =>
-  groupedBy(cases, (testCase) => COMPONENTS[kind](testCase)?.level);
+  groupedBy(cases, (testCase) => COMPONENT_FINDERS[kind](testCase)?.level);
 
 const casesByComponent = memoizePerObject((view: RunView) => memoize((kind: ComponentKind) => groupByComponent(view.cells, kind)));
 
 /** Builds the match for these failures. Nodes without a `comparable` test case are ignored when deciding whether every node fails. */
 function toMatch(view: RunView, { component, comparable }: Condition, failures: readonly JudgedCase[]): Match {
   const suspects = uniqBy(
-    failures.flatMap((testCase) => COMPONENTS[component](testCase) ?? []),
+    failures.flatMap((testCase) => COMPONENT_FINDERS[component](testCase) ?? []),
     ({ level }) => level,
   );
   const nodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
@@ -54,7 +54,7 @@ function toMatch(view: RunView, { component, comparable }: Condition, failures: 
   };
 }
 
-/** Returns one match for each component, or one combined match if the condition or the title asks for that. */
+/** Returns one match for each component. The matches are combined if `combine` is set, or if the title has a plural wording. */
 function matchComponents(view: RunView, condition: Condition, title: Text, selected: readonly JudgedCase[]): readonly Match[] {
   const { component, when, onNodes, combine } = condition;
   const perComponent = [...groupByComponent(selected, component).values()]
@@ -81,7 +81,7 @@ export function findMatches(view: RunView, condition: Condition, title: Text): r
   const selected = casesThatDidNotPass(view).filter(
     (testCase) => (codes === undefined || failedWith(testCase, ...codes)) && (where?.(testCase, view) ?? true),
   );
-  // The array turns an undefined value into a valid key, so that no test case is dropped.
+  // `groupedBy` drops items whose key is undefined. The JSON of an array is always a string.
   const groups = groupedBy(selected, (testCase) => JSON.stringify([splitBy?.(testCase, view)]));
   return [...groups.values()].flatMap((group) => matchComponents(view, condition, title, group));
 }

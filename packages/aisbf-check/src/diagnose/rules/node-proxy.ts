@@ -34,13 +34,13 @@ import type { Claim, Rule } from '../rule.js';
 /** Body size limits and rate limits have separate findings. */
 const LIMIT_STATUSES: readonly number[] = [413, 429];
 
-/** A node's own HTTP server sends this body at its concurrency limit. A proxy may have removed the header that identifies that server. */
+/** AISBF's own HTTP server sends this body at its concurrency limit. It is no proxy error, even if the server's header is missing. */
 const OVERLOAD_BODY = 'Service Unavailable';
 
 const isProxyError = ({ reading, http }: ExchangeWithResponse): boolean =>
   reading.isFromGateway && !LIMIT_STATUSES.includes(http.status) && http.body.trim() !== OVERLOAD_BODY;
 
-/** Returns the test cases that failed because of a proxy's error. If the sender of a response is unknown, its status must match such an error. */
+/** Returns the test cases that failed because of a proxy's error. If the sender is unknown, the status must equal one in `errors`. */
 function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const statuses = new Set(errors.map(({ http }) => http.status));
   return cases.filter((testCase) => {
@@ -54,13 +54,15 @@ const proxyFailuresOn = (view: RunView, node: string): readonly JudgedCase[] =>
   casesFailedBy(view, exchangesWith(view, node).filter(isProxyError), directCasesOn(view, node));
 
 /** Returns the paths that proxies block on purpose while chats reach every node. The list is empty if the proxies cause any other error. */
-function closedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
+function blockedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
   const isChat = ({ request }: ExchangeWithResponse): boolean => request.path.endsWith('/chat/completions');
-  // Requests with padded bodies are left out: a node that rejects one unread closes the connection, and the proxy then returns 502.
-  const all = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
-  const failingPaths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
+  // Requests with an oversized body (`bodyBytes`) are left out. A node may close the connection on them, and the proxy then returns 502.
+  const regularExchanges = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
+  const failingPaths = [...groupedBy(regularExchanges, ({ request }) => request.path)].filter(([, exchanges]) =>
+    exchanges.some(isProxyError),
+  );
   const isOnPurpose = failingPaths.every(([, exchanges]) => areInterceptedByGateway(exchanges) && !exchanges.some(isChat));
-  const chatsReachNodes = all.some(isChat) && !directChats(view).some((chat) => failedWith(chat, 'no-answer'));
+  const chatsReachNodes = regularExchanges.some(isChat) && !directChats(view).some((chat) => failedWith(chat, 'no-answer'));
   if (!isOnPurpose || !chatsReachNodes) return [];
   return unique(failingPaths.map(([path]) => pathRoot(path)));
 }
@@ -79,20 +81,20 @@ function refinementFor(errorsByProxy: readonly (readonly ExchangeWithResponse[])
 function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
   const responses = [...nodes, 'balancer'].flatMap((target) => exchangesWith(view, target));
   const errors = responses.filter(isProxyError);
-  const closed = closedPaths(view, nodes);
+  const blocked = blockedPaths(view, nodes);
   const refinement = refinementFor([errors]);
   return makeClaim('node-proxy', {
     finding:
-      closed.length === 0
+      blocked.length === 0
         ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
-        : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: closed.join(', ') } },
+        : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: blocked.join(', ') } },
     // If only some paths are blocked, the suspect is the setting `nodes` of the cluster file.
-    suspects: [closed.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
+    suspects: [blocked.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${quoteResponses(errors)}`],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlockedByOtherFailure),
-      // These comparisons had no other node left to compare with.
+      // These test cases are inconclusive, because no other node was left to compare with.
       ...casesWithoutPeerNodes(view),
       ...balancerReadsExplainedBy(view, nodes),
     ],
@@ -105,8 +107,8 @@ const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Exchan
 
 /** True if other nodes return the same statuses to the same requests. The proxy then only replaces the error pages. */
 function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
-  const others = probedNodesOf(view).filter((node) => !nodes.includes(node));
-  const seenOnOtherNodes = new Set(others.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
+  const otherNodes = probedNodesOf(view).filter((node) => !nodes.includes(node));
+  const seenOnOtherNodes = new Set(otherNodes.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
   const proxyErrors = nodes.flatMap((node) => exchangesWith(view, node)).filter(isProxyError);
   return proxyErrors.every((error) => seenOnOtherNodes.has(requestAndStatusKey(error)));
 }
@@ -115,31 +117,38 @@ function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
 export const nodeProxy: Rule = {
   id: 'node-proxy',
   propose(view): readonly Claim[] {
-    const all = probedNodesOf(view);
-    if (all.length > 1 && all.every((node) => proxyFailuresOn(view, node).length > 0)) return [claimForEveryNode(view, all)];
-    const nodes = all.filter((node) => directCasesOn(view, node).some(isPassedCase) && proxyFailuresOn(view, node).length > 0);
-    if (nodes.length === 0) return [];
-    const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxyError)));
+    const probedNodes = probedNodesOf(view);
+    if (probedNodes.length > 1 && probedNodes.every((node) => proxyFailuresOn(view, node).length > 0))
+      return [claimForEveryNode(view, probedNodes)];
+    const affectedNodes = probedNodes.filter(
+      (node) => directCasesOn(view, node).some(isPassedCase) && proxyFailuresOn(view, node).length > 0,
+    );
+    if (affectedNodes.length === 0) return [];
+    const refinement = refinementFor(affectedNodes.map((node) => exchangesWith(view, node).filter(isProxyError)));
     return [
       makeClaim('node-proxy', {
-        finding: { id: 'node-proxy-returns-errors', variant: replacesOnlyPages(view, nodes) ? 'replaces-pages' : undefined, refinement },
-        suspects: nodes.map(nodeSuspect),
-        facts: nodes.flatMap((node) => {
+        finding: {
+          id: 'node-proxy-returns-errors',
+          variant: replacesOnlyPages(view, affectedNodes) ? 'replaces-pages' : undefined,
+          refinement,
+        },
+        suspects: affectedNodes.map(nodeSuspect),
+        facts: affectedNodes.flatMap((node) => {
           const responses = exchangesWith(view, node);
           const errors = responses.filter(isProxyError);
           return [
             `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${quoteResponses(errors)}`,
-            // These lines say which kinds of request the errors are limited to.
+            // These lines say which kinds of request get the errors.
             ...scopeFacts(scopeOfErrors(errors, responses)),
           ];
         }),
         explains: [
-          ...nodes.flatMap((node) => [
+          ...affectedNodes.flatMap((node) => [
             ...proxyFailuresOn(view, node),
             ...directCasesOn(view, node).filter(isBlockedByOtherFailure),
             ...balancerChatsExplainedBy(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
           ]),
-          ...balancerReadsExplainedBy(view, nodes),
+          ...balancerReadsExplainedBy(view, affectedNodes),
         ],
         comparedWith: 'same-checks',
       }),

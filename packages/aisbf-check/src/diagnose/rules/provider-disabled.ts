@@ -9,8 +9,7 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 // After failed calls, a node puts a provider into cooldown and rejects chats over it for a while. This rule returns a claim (a proposed
-// finding) if only some nodes do so. A control is a test chat over exactly one provider through one node. A `ProviderStatus` lists the nodes
-// on which the controls complete (`working`), fail (`failing`) or are rejected because of a cooldown (`cooling`).
+// finding) if only some nodes do so. A `ProviderStatus` lists the nodes on which a provider is `working`, `failing` or `cooling` (in cooldown).
 
 /** Returns the direct chats over a provider to which one of these nodes responded. */
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
@@ -20,19 +19,20 @@ function directCallsTo(view: RunView, provider: string, nodes: readonly string[]
   });
 }
 
-/** True if other nodes completed chats both before and after this node's rejections. That rules out a shared cooldown that ended in between. */
+/** True if other nodes completed chats both before and after this node's rejections. The cooldown is then on this node only. */
 function othersCompletedAround(view: RunView, { provider, working }: ProviderStatus, node: string): boolean {
-  const refused = directCallsTo(view, provider, [node]).map(({ atMs }) => atMs);
-  const others = directCallsTo(view, provider, working).map(({ atMs }) => atMs);
-  return (
-    refused.length > 0 && others.some((before) => before < Math.min(...refused)) && others.some((after) => after > Math.max(...refused))
-  );
+  const rejectionTimesMs = directCallsTo(view, provider, [node]).map(({ atMs }) => atMs);
+  const completionTimesMs = directCallsTo(view, provider, working).map(({ atMs }) => atMs);
+  if (rejectionTimesMs.length === 0) return false;
+  const completedBefore = completionTimesMs.some((atMs) => atMs < Math.min(...rejectionTimesMs));
+  const completedAfter = completionTimesMs.some((atMs) => atMs > Math.max(...rejectionTimesMs));
+  return completedBefore && completedAfter;
 }
 
-/** True if a control failed on a node that fails over every provider. Even that failure starts a cooldown on all nodes. */
-const hasFailedCall = (view: RunView, provider: string): boolean =>
+/** True if a call to the provider failed on a node where every chat fails. Even such a failure starts a cooldown on all nodes. */
+const failedOnBrokenNode = (view: RunView, provider: string): boolean =>
   providerControlsOf(view).some((control) => {
-    // Only the outcome of a failed control is an object.
+    // A control is a test chat over exactly one provider. Its `outcome` is an object only if the chat failed.
     const hasFailed = typeof control.outcome === 'object';
     return control.provider === provider && hasFailed && nodesFailingEveryChat(view).has(control.node);
   });
@@ -69,7 +69,7 @@ export const providerDisabled: Rule = {
     const statuses = providerStatuses(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     const partlyDisabled = statuses.filter(({ working, cooling }) => working.length > 0 && cooling.length > 0);
     return partlyDisabled.flatMap((status) => {
-      const mayBeSharedCooldown = status.failing.length > 0 || hasFailedCall(view, status.provider);
+      const mayBeSharedCooldown = status.failing.length > 0 || failedOnBrokenNode(view, status.provider);
       return status.cooling
         .filter((node) => !status.working.includes(node))
         .filter((node) => !mayBeSharedCooldown || othersCompletedAround(view, status, node))

@@ -14,10 +14,10 @@ import { makeClaim } from '../make-claim.js';
 import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 
-// This file builds the claims (proposed findings) for providers that fail through every node. A `ProviderStatus` lists the nodes through
-// which a provider completes chats (`working`), fails (`failing`) or is in cooldown (`cooling`), and the result codes of its failures.
+// This file builds the claims (proposed findings) for providers that fail through every node.
+// A `ProviderStatus` lists the nodes on which a provider is `working`, `failing` or `cooling` (in cooldown).
 
-/** A provider gets the first of these findings that covers the result codes of all its failures. */
+/** A provider gets the first finding whose `codes` include all of its failures. The code `garbage` means an unexpected body. */
 const FINDINGS_BY_CODES = [
   { id: 'provider-rate-limits', codes: ['rate-limited'] },
   { id: 'provider-malformed-responses', codes: ['garbage', 'unexpected-content'] },
@@ -43,7 +43,7 @@ function failureOf(view: RunView, group: readonly ProviderStatus[]) {
     cause: commonPermanentCause(calls),
     errorClass,
     error: status === undefined ? className : `HTTP ${status}`,
-    // A node counts an empty completion as a success, so no rotation moves on to another member.
+    // A node counts an empty completion as a success, so a rotation does not try its next provider.
     isEmpty: calls.length > 0 && calls.every(({ reading }) => reading.meaning.isEmpty === true),
     // A user's own providers are configured in the database, and shared providers in providers.json.
     isUserOwned: group.every(({ provider }) => isUsersProvider(view, provider)),
@@ -113,13 +113,13 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
-  // The evidence quotes the error responses of the failed test cases, or else those of the direct calls.
-  const errorsOfCases = errorResponseFacts(view, explains.filter(isFailedCase));
-  const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${quoteResponses(calls)}`];
-  const cooling = unique(group.flatMap((status) => status.cooling));
+  // The evidence quotes the error responses of the failed test cases. If there are none, it quotes the responses to the direct calls.
+  const errorFactsOfCases = errorResponseFacts(view, explains.filter(isFailedCase));
+  const errorFacts = errorFactsOfCases.length > 0 || calls.length === 0 ? errorFactsOfCases : [`responses: ${quoteResponses(calls)}`];
+  const nodesInCooldown = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
   // If the failure was seen through only one node, that node's link to the provider is an alternative suspect (`rivals`).
-  const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || probedNodesOf(view).length === 1);
+  const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
   return makeClaim('provider', {
     finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0),
@@ -128,9 +128,11 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
     facts: [
       ...listFact('declared routes that have no working provider left', deadRoutes),
       probesFact(group, kind),
-      ...(kind.isEmpty ? [`${plural(calls.length, 'response')} had status 200 and no text, no tool call and no reason for that`] : errors),
+      ...(kind.isEmpty
+        ? [`${plural(calls.length, 'response')} had status 200 and no text, no tool call and no reason for that`]
+        : errorFacts),
       ...(kind.cause === 'model' || kind.cause === 'not-found' ? listFact('requested', modelsOf(calls)) : []),
-      ...(cooling.length > 0 ? [`${cooling.join(', ')}: in cooldown`] : []),
+      ...(nodesInCooldown.length > 0 ? [`${nodesInCooldown.join(', ')}: in cooldown`] : []),
       ...(rotationsHaveSubstitute ? ['every rotation over it has another member that works'] : []),
       ...listFact('declared routes that call it directly', directRoutes),
       ...listFact('declared routes that may reach it', indirectRoutes),
@@ -141,8 +143,8 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
 }
 
 /**
- * Groups the failing providers by cause. All shared providers form one group if they fail in the same way, and so do all providers of users.
- * Every other provider is a group of its own. If no provider works at all, the rule `every-chat-fails` reports the common cause.
+ * Groups the failing providers by cause. A provider is either shared or owned by a user. If all providers of one of these two kinds fail
+ * in the same way, they form one group. Every other provider is a group of its own.
  */
 export function groupsByCause(
   view: RunView,
@@ -155,10 +157,12 @@ export function groupsByCause(
     const kinds = providers.map((status) => failureOf(view, [status]).kind);
     return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
   };
+  // If no provider works at all, the rule `every-chat-fails` reports the common cause.
   if (working.length === 0) return down.map((status) => [status]);
-  const hasWorkingPeer = (status: ProviderStatus): boolean => working.some((other) => isUserOwned(other) === isUserOwned(status));
-  const withoutWorkingPeer = down.filter((status) => !hasWorkingPeer(status));
-  const commonGroup = withoutWorkingPeer.length > 1 && haveOneCause(withoutWorkingPeer) ? withoutWorkingPeer : [];
+  const hasWorkingProviderOfSameKind = (status: ProviderStatus): boolean =>
+    working.some((other) => isUserOwned(other) === isUserOwned(status));
+  const groupCandidates = down.filter((status) => !hasWorkingProviderOfSameKind(status));
+  const commonGroup = groupCandidates.length > 1 && haveOneCause(groupCandidates) ? groupCandidates : [];
   const singleGroups = down.filter((status) => !commonGroup.includes(status)).map((status) => [status]);
   return commonGroup.length > 0 ? [commonGroup, ...singleGroups] : singleGroups;
 }

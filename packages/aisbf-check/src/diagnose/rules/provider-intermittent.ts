@@ -15,9 +15,8 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) for a provider that fails only some calls. A series holds all requests to one component in
-// order. Each exchange in it has the interpreted response in `reading`, or the network error in `lost`. A control is a test chat over
-// exactly one provider. A link is the connection from one node to the provider.
+// This rule returns a claim (a proposed finding) for a provider that fails only some calls.
+// The alternative cause is a link, which is the connection from one node to the provider.
 
 /** Only a provider sends such an error message. A proxy between one node and the provider does not. */
 const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
@@ -25,8 +24,8 @@ const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
   unique(calls.flatMap(({ request, http }) => request.factors.node ?? http?.servedBy?.node ?? []));
 
-/** Returns the nodes on which a rotation failed over, where this provider is the only member that may have caused it. */
-const failedOverOn = (view: RunView, provider: string): readonly string[] =>
+/** Returns the nodes on which a rotation had to try a second member, and this provider is the only member with failed calls. */
+const nodesWithFailover = (view: RunView, provider: string): readonly string[] =>
   probedNodesOf(view).filter((node) =>
     exchangesWith(view, node).some(
       ({ request: { chat }, reading }) =>
@@ -36,11 +35,11 @@ const failedOverOn = (view: RunView, provider: string): readonly string[] =>
     ),
   );
 
-/** The provider is cleared after this many later completions through other nodes: 12 after an error status, 3 after a failed connection. */
+/** The provider is no longer the main suspect once this many later calls complete on other nodes. The number depends on the failure. */
 const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
 
-/** True if all unanswered requests of the call's node may have gone to this provider. Only then does a hanging call count against it. */
-const hangsAlone = (view: RunView, call: Exchange, provider: string): boolean =>
+/** True if every unanswered request to the call's node may have gone to this provider. `lost` is the network error of such a request. */
+const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string): boolean =>
   (requestSeriesOfComponent(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
@@ -50,6 +49,7 @@ const BACKOFF_MS = 350;
 
 /** A node retries plain calls, but not streams. So if a stream failed, slow completions may hide the same failure behind a retry. */
 function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
+  // A control is a test chat over exactly one provider.
   const controls = later.filter(({ request }) => request.chat?.variant?.startsWith('control'));
   const durationsMs = controls.map(({ tookMs }) => tookMs);
   const fastestMs = Math.min(...durationsMs);
@@ -58,21 +58,25 @@ function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
 }
 
 function claimFor(view: RunView, provider: string): readonly Claim[] {
+  // The series holds all requests to the provider, in order.
   const series = requestSeriesOfComponent(view, 'provider', provider);
   const calls = (series?.samples ?? [])
     .flatMap(({ exchange }) => exchange ?? [])
-    .filter((call) => !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || hangsAlone(view, call, provider)));
+    .filter(
+      (call) =>
+        !brokenNodes(view).has(call.request.factors.node ?? '') && (hasResponse(call) || isOnlyHangingProvider(view, call, provider)),
+    );
   const [completed, failures] = partition(calls, isCompleted);
   const [firstFailure] = failures;
   if (firstFailure === undefined || completed.length === 0) return [];
-  const failingNodes = unique([...nodesIn(failures), ...failedOverOn(view, provider)]);
+  const failingNodes = unique([...nodesIn(failures), ...nodesWithFailover(view, provider)]);
   const alsoCompletesOnFailingNode = failingNodes.some((node) => nodesIn(completed).includes(node));
   const providerReturnedErrors = failures.every((call) => providerStatusOf(call) >= 500 || providerStatusOf(call) === 429);
   const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
   // Each sign points to the provider. A single one also fits a fault in one node's link or key, so two are needed.
   const signs = [failingNodes.length > 1, alsoCompletesOnFailingNode, providerReturnedErrors, isOverloaded];
-  const isSure = signs.filter(Boolean).length >= 2;
-  if (!isSure && !alsoCompletesOnFailingNode) return [];
+  const hasEnoughSigns = signs.filter(Boolean).length >= 2;
+  if (!hasEnoughSigns && !alsoCompletesOnFailingNode) return [];
   // A known cause, such as a rejected key, is not intermittent.
   if (commonPermanentCause(failures) !== undefined) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
@@ -89,29 +93,29 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const isProviderCleared =
     laterCompletions.length >= MIN_LATER_COMPLETIONS[providerReturnedErrors ? 'afterStatus' : 'afterNoReply'] &&
     !mayBeRetried(firstFailure, laterCompletions);
-  // `node` is set if the link of that one node is the more likely cause.
-  const [node] = failingNodes.length === 1 && !isOverloaded && isProviderCleared ? failingNodes : [];
+  // `suspectedNode` is set if that node's link is a more likely cause than the provider.
+  const [suspectedNode] = failingNodes.length === 1 && !isOverloaded && isProviderCleared ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
-  const link = [...failingNodes.map(nodeSuspect), ...providerOnly];
+  const linkSuspects = [...failingNodes.map(nodeSuspect), ...providerOnly];
   const hasStopped = series !== undefined && patternOfSeries(series)?.pattern === 'stopped';
   const repeatedVariant = hasStopped ? 'stopped' : undefined;
   const variant = failedOnlyOnce ? 'once' : repeatedVariant;
-  const isCertain = isSure && node === undefined;
-  const alternativeSuspects = node === undefined ? link : providerOnly;
+  const isCertain = hasEnoughSigns && suspectedNode === undefined;
+  const alternativeSuspects = suspectedNode === undefined ? linkSuspects : providerOnly;
   return [
     makeClaim('provider-intermittent', {
       finding:
-        node === undefined
+        suspectedNode === undefined
           ? { id: 'provider-intermittent', variant }
-          : { id: 'provider-intermittent', variant: failedOnlyOnce ? 'once-on-a-link' : 'link', values: { node, provider } },
+          : { id: 'provider-intermittent', variant: failedOnlyOnce ? 'once-on-a-link' : 'link', values: { node: suspectedNode, provider } },
       isHarmless: routesSurviveWithout(view, provider, new Set()),
-      suspects: node === undefined ? providerOnly : link,
+      suspects: suspectedNode === undefined ? providerOnly : linkSuspects,
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost ?? firstFailure.reading.meaning.detail}"`,
         `${provider} failed through ${failingNodes.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
-        ...(node === undefined
+        ...(suspectedNode === undefined
           ? []
-          : [`${laterCompletions.length} later calls through other nodes completed; ${node} got no more, to avoid a cooldown`]),
+          : [`${laterCompletions.length} later calls through other nodes completed; ${suspectedNode} got no more, to avoid a cooldown`]),
       ],
       next: uncachedChatCommand(view, firstFailure.request),
       explains,
@@ -123,7 +127,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
 
 /**
  * Proposes a finding for a provider that fails some calls. After one failure, the run stops calling the provider through that node.
- * So a node without later completions is not a suspect for that reason alone.
+ * A lack of later completions on that node is therefore no evidence against the node.
  */
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',

@@ -11,7 +11,7 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 // This rule returns a claim (a proposed finding) for a provider that is disabled or in cooldown on every node.
-// A control is a test chat over exactly one provider. `reading.meaning` is the interpretation of a node's response to a chat.
+// `providerControlsOf` returns the test chats over exactly one provider. `reading.meaning` is the interpretation of a response.
 
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
@@ -20,7 +20,7 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
   if (first === undefined) return [];
   const { by: disabledBy, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
   const routes = routesCallingDirectly(view, provider);
-  // This provider is disabled on every node, so it cannot be why a chat was skipped on one node and completed on another.
+  // A chat that completed on another node was not skipped because of this provider, since this provider is disabled on every node.
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));

@@ -18,7 +18,7 @@ const failsOnSomeNodes = ({ failing, working }: ProviderStatus): boolean => fail
 
 const codeList = (codes: readonly string[]): string => unique(codes).join(', ');
 
-/** Limits the claim to the test cases that exceeded a cost limit. If a node also cannot reach the provider, the price does not explain that. */
+/** Limits the claim to the test cases that exceeded a cost limit, because a high price explains no other failure. */
 function overpricedClaim(view: RunView, claim: Claim): Claim {
   const overpriced = new Set(view.cells.filter((testCase) => failedWith(testCase, 'too-expensive')).map(({ id }) => id));
   return { ...claim, explains: claim.explains.filter((id) => overpriced.has(id)) };
@@ -59,7 +59,7 @@ export const provider: Rule = {
   id: 'provider',
   propose(view) {
     const faultyNodes = brokenNodes(view);
-    // In `reachability`, a chat that only exceeded its cost limit counts as a success.
+    // `reachability` holds the controls in which exceeding the cost limit counts as a success.
     const { overpriced, reachability } = separateOverpriced(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     const statuses = providerStatuses(reachability);
     const down = statuses.filter(failsEverywhere);

@@ -20,9 +20,9 @@ import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A node can stand still while it waits for a slow provider (a blocker), so that unrelated requests queue up. This rule returns a claim
-// (a proposed finding) that blames the provider for those requests. `view.seen` holds the observations: each is a request (`question`) with
-// its outcome and timing. `view.cells` holds the test cases.
+// A node can stand still while it waits for a slow provider (a blocker), so that unrelated requests queue up.
+// This rule returns a claim (a proposed finding) that blames the provider for the queued requests.
+// An observation is a request (`question`) with its outcome and timing.
 
 /** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
 const MAX_QUEUED_CALLS = 4;
@@ -49,23 +49,23 @@ function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider
       question.chat !== undefined &&
       [question.factors.provider, ...(question.chat.providers ?? [])].some((id) => providers.includes(id ?? '')),
   );
-  // A node goes on waiting after the run has given up on a call, so such a call never ends. If calls got no response on only one node,
-  // that node itself failed, and they are ignored.
-  const [answeredCalls, lostCalls] = partition(slowCalls, isAnswered);
-  const unfinishedCalls = isOnSeveralNodes(view, lostCalls)
-    ? lostCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
+  // A node keeps waiting after the run has given up on a call, so an unanswered call counts as endless.
+  // If only one node has unanswered calls, that node itself has failed, and those calls are ignored.
+  const [answeredCalls, unansweredCalls] = partition(slowCalls, isAnswered);
+  const unfinishedCalls = isOnSeveralNodes(view, unansweredCalls)
+    ? unansweredCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
     : [];
-  const ownCalls = [...answeredCalls, ...unfinishedCalls];
+  const slowCallsOfThisRun = [...answeredCalls, ...unfinishedCalls];
   // A queued request overlaps the slow call, and ends at most `CATCH_UP_MS` after it.
-  const waitedForOwnCall = (late: HttpObservation): boolean =>
-    ownCalls.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
-  // Applications call the provider too. Their calls show as standstills that no chat of this run explains, on more than one node.
+  const waitedForThisRun = (late: HttpObservation): boolean =>
+    slowCallsOfThisRun.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
+  // Other clients may call the provider too. The sign is that several nodes stand still while this run has no slow call on them.
   const isSlowRootPage = ({ question, durationMs }: HttpObservation): boolean =>
     question.path === view.ctx.contract.endpoints.root.path && durationMs >= SLOW_CHAT_MS;
-  const otherStandstills = sent.filter(
-    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRootPage(late)) && !waitedForOwnCall(late),
+  const unexplainedStandstills = sent.filter(
+    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRootPage(late)) && !waitedForThisRun(late),
   );
-  const hasOtherCallers = isOnSeveralNodes(view, otherStandstills);
+  const hasOtherClients = isOnSeveralNodes(view, unexplainedStandstills);
   const callsMs = blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs));
   const shortestCallMs = Math.min(...callsMs);
   const longestCallMs = Math.max(...callsMs);
@@ -73,13 +73,13 @@ function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider
   const quickTargets = new Set(
     sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(targetNameOf),
   );
-  // A provider that is never quicker than the blocker is slow by itself, whatever else its node waits for.
+  // A provider that never responded faster than the blockers is slow by itself too.
   const quickProviders = new Set(
     sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
   );
-  const waitedForOtherCall = ({ question, durationMs }: HttpObservation): boolean =>
-    hasOtherCallers && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
-  return (late) => quickTargets.has(targetNameOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
+  const waitedForOtherClient = ({ question, durationMs }: HttpObservation): boolean =>
+    hasOtherClients && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
+  return (late) => quickTargets.has(targetNameOf(late)) && (waitedForThisRun(late) || waitedForOtherClient(late));
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
@@ -99,14 +99,14 @@ function propose(view: RunView): readonly Claim[] {
   const providers = blockers.map(({ provider }) => provider);
   const stoodInQueue = createQueuePredicate(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
-  const victims = delayed.filter((testCase) => {
+  const queuedCases = delayed.filter((testCase) => {
     const late = observationsOf(testCase, view.seen).filter(
       (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
     );
     if (reachesBlocker(testCase) || late.length === 0) return false;
     return late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation));
   });
-  if (victims.length === 0) return [];
+  if (queuedCases.length === 0) return [];
   const blockerCases = providers.flatMap((provider) => casesExplainedByProvider(view, provider));
   return [
     makeClaim('queued-requests', {
@@ -114,14 +114,18 @@ function propose(view: RunView): readonly Claim[] {
       // The finding starts as a warning. The diagnosis raises it to an error if a declared route failed.
       isHarmless: true,
       suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
-      facts: [...blockers.map(describeBlocker), `${plural(victims.length, 'other test')} only waited in the queue of such a node`],
-      explains: [...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'), ...delayed.filter(reachesBlocker), ...victims],
+      facts: [...blockers.map(describeBlocker), `${plural(queuedCases.length, 'other test')} only waited in the queue of such a node`],
+      explains: [
+        ...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'),
+        ...delayed.filter(reachesBlocker),
+        ...queuedCases,
+      ],
     }),
   ];
 }
 
 /**
- * Finds requests that were late only because their node stood still for a slow provider. `isExclusive` hides them from all other rules.
+ * Finds requests that were late only because their node waited for a slow provider. `isExclusive` hides them from all other rules.
  * See this section and item of the measured notes: docs/internals/aisbf 12.B 11.
  */
 export const queuedRequests: Rule = { id: 'queued-requests', isExclusive: true, propose };

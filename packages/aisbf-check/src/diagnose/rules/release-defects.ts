@@ -25,15 +25,15 @@ import { makeClaim } from '../make-claim.js';
 import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns claims (proposed findings) for known defects of an AISBF release. The contract describes how that release behaves, and
-// its `quirks` name the defects. `reading` is the interpretation of a response, and `testCase.cell.route` the route that a test case called.
+// This rule returns claims (proposed findings) for known defects of an AISBF release.
+// `view.ctx.contract` describes the API of the tested release, and its `quirks` are the names of the known defects.
 
 const RULE = 'release-defects';
 
 /** The Python error in the code that streams from Ollama. See this section and item of the measured notes: docs/internals/aisbf 12.B 10. */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
 
-/** Returns the type of each provider on which all nodes that list it agree. */
+/** Maps each provider to its type. A provider is left out if the nodes disagree about its type. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
   const { contract } = view.ctx;
   const listed = probedNodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
@@ -46,7 +46,7 @@ function providerTypes(view: RunView): ReadonlyMap<string, string> {
 }
 
 /** Reports providers of a type over which this release cannot complete any chat. */
-function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
+function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { contract } = view.ctx;
   const showsDefect = (provider: string): boolean => {
     const codes = directCallsToProvider(view, provider).map(({ reading }) => reading.meaning.code);
@@ -78,7 +78,7 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
 }
 
 /** Reports users' own rotations and autoselects, if this release fails them with an internal error. */
-function brokenUserRoutes(view: RunView): readonly Claim[] {
+function claimsForUserRoutes(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const isBrokenKind = (testCase: JudgedCase): boolean =>
     (dataString(testCase, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
@@ -101,7 +101,7 @@ function brokenUserRoutes(view: RunView): readonly Claim[] {
 }
 
 /** Reports streams from Ollama providers that failed with the known Python error. */
-function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
+function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   if (!quirks.has('ollama-streams-harm')) return [];
   const failures = casesOfCheck(view, 'route-matrix').filter((testCase) => {
@@ -123,7 +123,7 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
 }
 
 /** Reports POST endpoints that this release is known to fail with status 500. */
-function brokenEndpoints(view: RunView): readonly Claim[] {
+function claimsForEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const failures = view.cells.filter(isFailedCase).flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
@@ -131,7 +131,7 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
     const quirk = quirkThatBreaks(exchange.request.path);
     return quirk !== undefined && quirks.has(quirk) ? [{ testCase, exchange }] : [];
   });
-  // A node that serves the same path shows that the release is not the cause.
+  // If some node responds to the same path with status 200, the release is not the cause.
   const isServed = (path: string): boolean =>
     probedNodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
   const confirmed = failures.filter(({ exchange }) => !isServed(exchange.request.path));
@@ -152,8 +152,13 @@ export const releaseDefects: Rule = {
   id: RULE,
   isExclusive: true,
   propose(view) {
-    if (casesOfCheck(view, 'route-matrix').every(isPassedCase)) return brokenEndpoints(view);
+    if (casesOfCheck(view, 'route-matrix').every(isPassedCase)) return claimsForEndpoints(view);
     const types = providerTypes(view);
-    return [...brokenProviderTypes(view, types), ...brokenUserRoutes(view), ...brokenOllamaStreams(view, types), ...brokenEndpoints(view)];
+    return [
+      ...claimsForProviderTypes(view, types),
+      ...claimsForUserRoutes(view),
+      ...claimsForOllamaStreams(view, types),
+      ...claimsForEndpoints(view),
+    ];
   },
 };

@@ -16,7 +16,7 @@ import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
 /** Returns the unsupported old releases that a node's version endpoint reports. The list is empty if the node runs a supported release. */
-function oldReleaseOf(view: RunView, node: string): readonly string[] {
+function oldReleasesOf(view: RunView, node: string): readonly string[] {
   return exchangesWith(view, node).flatMap(({ request, http }) => {
     if (request.path !== view.ctx.contract.endpoints.version.path) return [];
     // The oldest releases report no version at all. `WITHOUT_VERSION` is the label for them.
@@ -40,12 +40,12 @@ function needsLaterRelease(testCase: JudgedCase): boolean {
 export const releaseTooOld: Rule = {
   id: 'release-too-old',
   propose(view) {
-    // The `playbook` contract describes documented behaviour, and no particular release.
+    // The contract describes the API under test. The contract `playbook` follows the documentation, and no particular release.
     if (view.ctx.contract.id === 'playbook') return [];
     const respondingNodes = probedNodesOf(view).filter((node) => !unreachableNodes(view).has(node));
-    const releases = respondingNodes.map((node) => oldReleaseOf(view, node));
-    const [release] = releases.flat();
-    const isEveryNodeOld = releases.every((oldReleases) => oldReleases.length > 0);
+    const oldReleasesByNode = respondingNodes.map((node) => oldReleasesOf(view, node));
+    const [release] = oldReleasesByNode.flat();
+    const isEveryNodeOld = oldReleasesByNode.every((oldReleases) => oldReleases.length > 0);
     if (release === undefined || !isEveryNodeOld) return [];
     const { cells: testCases } = view;
     const explains = testCases.filter(needsLaterRelease);
@@ -53,7 +53,7 @@ export const releaseTooOld: Rule = {
       finding: { id: 'release-too-old', values: { release, oldest: OLDEST_RELEASE, newest: NEWEST_RELEASE } },
       suspects: [{ factor: 'setting', level: 'release' }],
       facts: [
-        `${plural(releases.length, 'node')}: AISBF ${unique(releases.flat()).join(', ')}; paths and tables of later releases are not demanded`,
+        `${plural(oldReleasesByNode.length, 'node')}: AISBF ${unique(oldReleasesByNode.flat()).join(', ')}; paths and tables of later releases are not demanded`,
       ],
       explains,
     });

@@ -7,28 +7,28 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A rotation tries its member providers in turn. If all fail, its error response names them. This rule turns those names into a claim
-// (a proposed finding). A control is a direct test chat over one provider. `testCase.cell` holds the node and route of a test case.
+// A rotation tries its member providers in turn. If all fail, its error response names them.
+// This rule turns those names into a claim (a proposed finding).
 
 const commaList = (all: readonly string[]): string => all.join(', ');
 const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings(testCase, 'failedProviders');
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
 function exhaustedRotations(view: RunView): readonly JudgedCase[] {
-  const probed = new Set(providerControlsOf(view).map(({ provider }) => provider));
+  const directlyProbedProviders = new Set(providerControlsOf(view).map(({ provider }) => provider));
   return directChats(view).filter(
     (testCase) =>
       failedWith(testCase, 'all-providers-failed') &&
       failedMembersOf(testCase).length > 0 &&
-      !failedMembersOf(testCase).some((member) => probed.has(member)),
+      !failedMembersOf(testCase).some((member) => directlyProbedProviders.has(member)),
   );
 }
 
 /** Returns the members that every response names as failed. If there are none, it returns all members that any response names. */
 function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
-  const all = unique(cases.flatMap(failedMembersOf));
-  const common = all.filter((member) => cases.every((testCase) => failedMembersOf(testCase).includes(member)));
-  return common.length > 0 ? common : all;
+  const namedMembers = unique(cases.flatMap(failedMembersOf));
+  const common = namedMembers.filter((member) => cases.every((testCase) => failedMembersOf(testCase).includes(member)));
+  return common.length > 0 ? common : namedMembers;
 }
 
 function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
@@ -36,12 +36,12 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const routes = unique(cases.flatMap(({ cell }) => cell.route ?? []));
   const nodes = unique(cases.flatMap(({ cell }) => cell.node ?? []));
   const [node = ''] = nodes;
-  // One failure starts a cooldown on all nodes, so a cooldown is only an effect and no evidence.
-  const cooling = directChats(view).filter((testCase) => {
+  // One failure starts a cooldown on all nodes. Chats that then fail because of the cooldown are only an effect.
+  const chatsInCooldown = directChats(view).filter((testCase) => {
     const skipped = dataStrings(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
-  const stoppedRoutes = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
+  const stoppedRoutes = unique([...cases, ...chatsInCooldown].flatMap(({ cell }) => cell.route ?? []));
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
     (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
   );
@@ -53,7 +53,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
       `the responses of ${commaList(nodes)} to ${commaList(routes)} name ${commaList(suspects)} as failed, and no member that completed`,
-      ...(cooling.length > 0 ? [`${commaList(unique(cooling.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
+      ...(chatsInCooldown.length > 0 ? [`${commaList(unique(chatsInCooldown.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
       ...(skippedChats.length > 0
         ? [`${plural(skippedChats.length, 'further chat')} over ${commaList(stoppedRoutes)} skipped, to protect the providers`]
         : []),
@@ -61,13 +61,13 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
         (message) => `last error that the node reported: ${message}`,
       ),
     ],
-    explains: [...cases, ...cooling, ...skippedChats],
+    explains: [...cases, ...chatsInCooldown, ...skippedChats],
     // If only one node reported the failure, that node is an alternative suspect (`rivals`).
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
   });
 }
 
-/** Proposes a finding for providers that only a rotation's error response names. They are not declared, so none was probed directly. */
+/** Proposes a finding for providers that appear only in a rotation's error response. They are not declared, so no chat tested them directly. */
 export const rotationMembers: Rule = {
   id: 'rotation-members',
   propose(view) {

@@ -27,6 +27,7 @@ function mayHaveFailedAtProvider(call: Exchange): boolean {
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
 
+/** Returns the name of a single node, and otherwise "every node" or the number of nodes. */
 function describeNodes(view: RunView, nodes: readonly string[]): string {
   if (nodes.length === 1) return nodes.join();
   if (nodes.length > 1 && nodes.length === probedNodesOf(view).length) return 'every node';
@@ -63,20 +64,20 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
 /**
  * Returns a claim for each provider whose failed direct chat caused routes to be skipped. That chat is not a test case, so the other rules
  * may have missed it.
- * @param explained returns the ids of the test cases that other claims already explain
+ * @param getExplainedIds returns the ids of the test cases that other claims already explain
  */
-export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlySet<CaseId>): readonly Claim[] {
+export function claimsForSkippedRoutes(view: RunView, getExplainedIds: () => ReadonlySet<CaseId>): readonly Claim[] {
   const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
   if (skipped.length === 0) return [];
-  const explainedIds = explained();
+  const explainedIds = getExplainedIds();
   const providers = new Set(skipped.filter(({ id }) => !explainedIds.has(id)).flatMap(providersOf));
-  // A node that fails over every provider has its own finding, and says nothing about any of them.
-  const direct = sentExchanges(view).filter(
+  // A node on which every chat fails has its own finding. Its failures are no evidence against a provider.
+  const directCalls = sentExchanges(view).filter(
     ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !nodesFailingEveryChat(view).has(to.id),
   );
-  const failing = [...groupedBy(direct, ({ request }) => request.factors.provider)].filter(
+  const callsByFailingProvider = [...groupedBy(directCalls, ({ request }) => request.factors.provider)].filter(
     ([provider, calls]) => providers.has(provider) && calls.some(mayHaveFailedAtProvider),
   );
-  const broken = new Set(failing.map(([provider]) => provider));
-  return failing.map(([provider, calls]) => claimFor(view, provider, calls, broken));
+  const broken = new Set(callsByFailingProvider.map(([provider]) => provider));
+  return callsByFailingProvider.map(([provider, calls]) => claimFor(view, provider, calls, broken));
 }

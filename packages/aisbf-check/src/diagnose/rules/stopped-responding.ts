@@ -6,8 +6,8 @@ import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) if the whole cluster falls silent during a run. `view.seen` holds the observations: each is
-// a request (`question`) with its outcome, which is `answered`, `unanswered` or `withheld` (not sent). `view.cells` holds the test cases.
+// This rule returns a claim (a proposed finding) if the whole cluster falls silent during a run.
+// An observation is a request (`question`) with its outcome: `answered`, `unanswered` or `withheld` (not sent).
 
 /** Fewer unanswered requests may all belong to one short outage that had not ended yet. */
 const MIN_UNANSWERED_REQUESTS = 20;
@@ -15,18 +15,18 @@ const MIN_UNANSWERED_REQUESTS = 20;
 const OVERLAP_MS = 1000;
 
 interface Silence {
-  /** The requests that were sent after the last one that got a response. */
-  readonly after: readonly Observation[];
+  /** The requests that were sent after `sinceMs`. None of them got a response. */
+  readonly unanswered: readonly Observation[];
   /** When the last request that got a response was sent, in milliseconds since the run began. */
   readonly sinceMs: number;
   /** The number of responses before the silence. */
-  readonly responses: number;
+  readonly responseCount: number;
 }
 
 const nodesIn = (sent: readonly Observation[]): ReadonlySet<string> =>
   new Set(sent.flatMap(({ question: request }) => (request.kind === 'http' && request.to.kind === 'node' ? [request.to.id] : [])));
 
-/** Returns the silence if the nodes and the balancer responded at first, and none of them did from some moment on. */
+/** Returns the period of silence, if the nodes and the balancer responded at first and then all stopped. */
 function silenceOf(view: RunView): Silence | undefined {
   const sent = [...view.seen.all()].filter(
     ({ question: request, outcome }) =>
@@ -34,16 +34,20 @@ function silenceOf(view: RunView): Silence | undefined {
   );
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
   const sinceMs = responses.reduce((last, { atMs }) => Math.max(last, atMs), 0);
-  const after = sent.filter(({ atMs }) => atMs > sinceMs);
-  if (after.length < MIN_UNANSWERED_REQUESTS) return undefined;
+  const unanswered = sent.filter(({ atMs }) => atMs > sinceMs);
+  if (unanswered.length < MIN_UNANSWERED_REQUESTS) return undefined;
   const lostRequestsEarlier = sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS);
   if (lostRequestsEarlier) return undefined;
-  const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => probedNodesOf(view).every((node) => nodes.has(node)));
-  return coversEveryNode ? { after, sinceMs, responses: responses.length } : undefined;
+  const coversEveryNode = (requests: readonly Observation[]): boolean => {
+    const nodes = nodesIn(requests);
+    return probedNodesOf(view).every((node) => nodes.has(node));
+  };
+  if (!coversEveryNode(responses) || !coversEveryNode(unanswered)) return undefined;
+  return { unanswered, sinceMs, responseCount: responses.length };
 }
 
 /** Returns the stores that still responded after `sinceMs`. Any such response shows that this machine's network works. */
-const storesAfter = (view: RunView, sinceMs: number): readonly string[] =>
+const storesRespondingAfter = (view: RunView, sinceMs: number): readonly string[] =>
   unique(
     [...view.seen.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
       if (atMs <= sinceMs || outcome.kind !== 'answered') return [];
@@ -60,19 +64,19 @@ export const stoppedResponding: Rule = {
     if (probedNodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
-    const { after, sinceMs, responses } = silence;
-    const keys = new Set(after.map(({ question: request }) => request.key));
+    const { unanswered, sinceMs, responseCount } = silence;
+    const unansweredKeys = new Set(unanswered.map(({ question: request }) => request.key));
     const isEffect = (testCase: JudgedCase): boolean =>
       failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
       isBlockedByOtherFailure(testCase) ||
-      (isFailedCase(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)));
-    const stores = storesAfter(view, sinceMs);
+      (isFailedCase(testCase) && testCase.verdict.evidence.some((key) => unansweredKeys.has(key)));
+    const stores = storesRespondingAfter(view, sinceMs);
     return [
       makeClaim('stopped-responding', {
         finding: { id: 'nodes-stopped-responding' },
         suspects: [wholeClusterSuspect],
         facts: [
-          `${plural(responses, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${after.length} requests after that`,
+          `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${unanswered.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
         // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.

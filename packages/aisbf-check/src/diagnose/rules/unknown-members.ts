@@ -41,7 +41,7 @@ function brokenRotations(view: RunView): readonly BrokenRotation[] {
 /** A broken rotation with the declared routes that depend on it. */
 interface AffectedRotation extends BrokenRotation {
   readonly routes: readonly string[];
-  /** The routes that call the rotation itself, or else the autoselects over it. */
+  /** The routes that call the rotation directly. If there are none, the routes that reach it through an autoselect. */
   readonly nearest: readonly string[];
 }
 
@@ -61,19 +61,19 @@ function groupsOf(rotations: readonly AffectedRotation[]): readonly (readonly Af
   const overlap = (a: AffectedRotation, b: AffectedRotation): boolean =>
     intersection(a.missing, b.missing).length > 0 || intersection(a.nearest, b.nearest).length > 0;
   return rotations.reduce<readonly (readonly AffectedRotation[])[]>((groups, rotation) => {
-    const [joined, others] = partition(groups, (group) => group.some((member) => overlap(member, rotation)));
-    return [...others, [...joined.flat(), rotation]];
+    const [overlappingGroups, separateGroups] = partition(groups, (group) => group.some((member) => overlap(member, rotation)));
+    return [...separateGroups, [...overlappingGroups.flat(), rotation]];
   }, []);
 }
 
 function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
   const missing = unique(group.flatMap((rotation) => rotation.missing));
-  const direct = declaredItems(view)
+  const directRoutes = declaredItems(view)
     .filter(({ item }) => item.kind === 'provider' && missing.includes(item.id))
     .map(({ route }) => route);
-  const emptied = group.filter(({ isEmpty }) => isEmpty);
-  const affectedRoutes = [...direct, ...group.flatMap(({ routes }) => routes)];
-  const deadRoutes = [...direct, ...emptied.flatMap(({ routes }) => routes)];
+  const emptyRotations = group.filter(({ isEmpty }) => isEmpty);
+  const affectedRoutes = [...directRoutes, ...group.flatMap(({ routes }) => routes)];
+  const deadRoutes = [...directRoutes, ...emptyRotations.flatMap(({ routes }) => routes)];
   const explains = view.cells.filter((testCase) => {
     const { route = '' } = testCase.cell;
     if (isBlockedByOtherFailure(testCase)) return affectedRoutes.includes(route);
@@ -85,10 +85,10 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
       values: { rotations: group.map(({ rotation }) => rotation).join(', '), providers: missing.join(', ') },
     },
     isHarmless: deadRoutes.length === 0,
-    suspects: unique([...group.flatMap(({ nearest }) => nearest), ...direct]).map((route) => ({ factor: 'route', level: route })),
+    suspects: unique([...group.flatMap(({ nearest }) => nearest), ...directRoutes]).map((route) => ({ factor: 'route', level: route })),
     facts: [
       ...(kindsThatNoNodeHas(view).includes('provider') ? ['no node lists any provider'] : []),
-      ...(direct.length > 0 ? [`declared routes that call such a provider directly: ${direct.join(', ')}`] : []),
+      ...(directRoutes.length > 0 ? [`declared routes that call such a provider directly: ${directRoutes.join(', ')}`] : []),
       ...group.map(
         (broken) =>
           `the rotation ${broken.rotation} names ${broken.missing.join(', ')}, which no node lists; ${broken.isEmpty ? 'it has no other member' : 'its other members exist'}`,

@@ -57,9 +57,9 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
     next: request && repeatChatCommand(view, request),
     explains: [...unmet, ...skippedLimits],
   });
-  // An interrupted test case may still meet the expectation. `restsOn` lists it, so that the finding counts as uncertain until then.
-  const pending = affected.filter((testCase) => dataString(testCase, 'because') === 'interrupted');
-  return [{ ...claim, restsOn: [...unmet, ...pending].map(({ id }) => id) }];
+  // An interrupted test case might have met the expectation. Listing it as evidence (`restsOn`) marks the finding as uncertain.
+  const interruptedCases = affected.filter((testCase) => dataString(testCase, 'because') === 'interrupted');
+  return [{ ...claim, restsOn: [...unmet, ...interruptedCases].map(({ id }) => id) }];
 }
 
 /** Finds routes whose well-formed responses miss their `expect` on every node. `isExclusive` keeps other rules from blaming a component. */

@@ -39,13 +39,13 @@ const errorClassesOn = (view: RunView, node: string): string =>
 
 const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
-/** Returns the test cases through the balancer that a dead node explains. They show as gateway errors, whichever upstream the header names. */
-const balancerCases = (view: RunView, node: string): readonly JudgedCase[] => [
+/** Returns the test cases that failed through the balancer because the node is down. A gateway error counts even if it names another node. */
+const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedCase[] => [
   ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
   ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
 ];
 
-/** True if the node served a request through the balancer. That the balancer sends requests to it proves nothing, because all may fail. */
+/** True if at least one request that the balancer sent to the node succeeded. */
 function isServedThroughBalancer(view: RunView, node: string): boolean {
   const { of: sentRequests, failed: failedRequests } = balancerRequestCountsOf(view, node);
   return sentRequests > failedRequests;
@@ -72,7 +72,7 @@ const speaksNoTls = (view: RunView, node: string): boolean =>
 const tlsAlertOf = (view: RunView, node: string): string | undefined =>
   / alert ([a-z]+(?: [a-z]+)*):/.exec(errorMessageOn(view, node))?.[1];
 
-/** With TLS 1.3 the connection often closes before the alert is read. Then only the request for a certificate shows the reason. */
+/** True if the node asked for a client certificate and then closed the connection. With TLS 1.3, the alert is often lost in that case. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
   directCasesOn(view, node).some((testCase) => dataFlag(testCase, 'asksForCertificate')) && !errorClassesOn(view, node).includes('timeout');
 
@@ -104,7 +104,7 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
   return errorClasses.every((name) => name === 'closed' || name === 'reset') ? 'hangs-up' : undefined;
 }
 
-/** True if nothing but this machine's own probes shows that the node is gone. */
+/** True if all requests through the balancer succeed. Only the direct probes from this machine then show that the node is down. */
 function isBalancerUnaffected(view: RunView): boolean {
   const traffic = [...balancerTrafficCases(view)];
   return traffic.some(isPassedCase) && !traffic.some(isFailedCase);
@@ -112,7 +112,7 @@ function isBalancerUnaffected(view: RunView): boolean {
 
 function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly string[]): Claim {
   const isOnlyNode = probedNodesOf(view).length === 1;
-  const isUnknown = isUnknownName(view, node);
+  const hasUnknownHostName = isUnknownName(view, node);
   const variant = variantOf(view, node);
   const isUnconfirmed = variant !== 'no-tls' && variant !== 'only-from-here' && isBalancerUnaffected(view);
   return makeClaim('unreachable', {
@@ -126,10 +126,10 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
         ? [`the balancer reaches ${node}: the link from here to it may be the cause`]
         : []),
     ],
-    next: isUnknown ? dnsLookupCommand(view, node) : healthCommand(view, node),
+    next: hasUnknownHostName ? dnsLookupCommand(view, node) : healthCommand(view, node),
     explains: [
       ...casesAffectedByNode(view, node),
-      ...balancerCases(view, node),
+      ...balancerFailuresCausedBy(view, node),
       ...balancerReadsExplainedBy(view, unreachableNodeIds),
       // These are the reads of cache entries that this node should have written.
       ...cacheReadsDependingOn(view, [node]),
@@ -141,21 +141,21 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
 
 function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
   // This test case sends a series of read requests through the balancer.
-  const responses = balancerReadsCase(view);
-  const balancerResponds = responses !== undefined && isPassedCase(responses);
-  const [first = ''] = nodes;
+  const readsCase = balancerReadsCase(view);
+  const balancerResponds = readsCase !== undefined && isPassedCase(readsCase);
+  const [firstNode = ''] = nodes;
   const variant = nodes.every((node) => speaksNoTls(view, node)) ? 'no-tls' : undefined;
   return makeClaim('unreachable', {
-    finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, first) ? 'client-certificate' : undefined },
+    finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, firstNode) ? 'client-certificate' : undefined },
     suspects: [wholeClusterSuspect],
     facts: [
       `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => errorClassesOn(view, node))).join('; ')})`,
-      ...tlsFacts(view, first),
+      ...tlsFacts(view, firstNode),
       ...(variant === undefined
         ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
         : []),
     ],
-    next: healthCommand(view, first),
+    next: healthCommand(view, firstNode),
     explains: view.cells.filter(
       (testCase) =>
         failedWith(testCase, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
@@ -171,8 +171,8 @@ export const unreachable: Rule = {
   propose(view) {
     const nodes = probedNodesOf(view);
     const unreached = unreachableNodes(view);
-    const silent = nodes.filter((node) => unreached.has(node));
-    if (silent.length > 1 && silent.length === nodes.length) return [claimForAllNodes(view, nodes)];
-    return silent.map((node) => claimForNode(view, node, silent));
+    const silentNodes = nodes.filter((node) => unreached.has(node));
+    if (silentNodes.length > 1 && silentNodes.length === nodes.length) return [claimForAllNodes(view, nodes)];
+    return silentNodes.map((node) => claimForNode(view, node, silentNodes));
   },
 };

@@ -21,14 +21,18 @@ import { isOnUnknownNode, nodesOfFailedStep } from './spec-cases.js';
 
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
 export interface FailureScope {
-  /** `differently` means that the spec fails everywhere, but in a worse way on these nodes. `may-vary` means that the failures may be chance. */
+  /**
+   * Most kinds name what the failures depend on. These two also blame nodes:
+   * - `differently`: the spec fails everywhere, but only these nodes reject the request
+   * - `may-vary`: the spec fails only on these nodes, but that may be chance
+   */
   readonly kind: 'node' | 'differently' | 'may-vary' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
   readonly suspects: readonly Suspect[];
   /** Other components that separate the failures from the passed tests just as well. */
   readonly rivals?: readonly (readonly Suspect[])[];
 }
 
-/** Failures of one spec. Their scope is undefined if nothing separates them from a passed test. */
+/** Failures of one spec. Their scope is undefined if no component distinguishes them from the passed tests. */
 export interface ScopedFailures {
   readonly failures: readonly JudgedCase[];
   readonly scope: FailureScope | undefined;
@@ -37,8 +41,8 @@ export interface ScopedFailures {
 const providerSuspect = (level: string): Suspect => ({ factor: 'provider', level });
 
 /**
- * Each failed step involves a pair of nodes: the node where its test began, and the node where the step ran. Returns the one node that is
- * in every pair, if there is one. Either that node does not see the changes of the others, or the others do not see its changes.
+ * Each failed step involves a pair of nodes: the node where its test began, and the node where the step ran.
+ * Returns the node that is in every pair, if exactly one is. For example, the pairs (a, b) and (c, b) point to b.
  */
 function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
   const pairs = failures.flatMap((testCase) => nodesOfFailedStep(testCase).map((node) => unique([servingNodeOf(testCase) ?? node, node])));
@@ -48,19 +52,22 @@ function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
 
 /** Returns the nodes with which the failures correlate, if the failed step passed on another node. */
 function separatingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
-  const common = nodeInEveryPair(failures);
-  const nodes = common === undefined ? unique(failures.flatMap(nodesOfFailedStep)) : [common];
-  const passing = [...passes.flatMap(({ cell }) => cell.node ?? []), ...failures.flatMap((testCase) => dataStrings(testCase, 'passedOn'))];
-  const passesElsewhere = passing.some((node) => node !== 'balancer' && !nodes.includes(node));
+  const commonNode = nodeInEveryPair(failures);
+  const suspectedNodes = commonNode === undefined ? unique(failures.flatMap(nodesOfFailedStep)) : [commonNode];
+  const passingNodes = [
+    ...passes.flatMap(({ cell }) => cell.node ?? []),
+    ...failures.flatMap((testCase) => dataStrings(testCase, 'passedOn')),
+  ];
+  const passesElsewhere = passingNodes.some((node) => node !== 'balancer' && !suspectedNodes.includes(node));
   const failsAwayFromStart = failures.some((testCase) => nodesOfFailedStep(testCase).some((node) => node !== servingNodeOf(testCase)));
-  // If steps cross nodes and one node is in every failing pair, a test that begins on that faulty node may well pass.
-  const isCrossNodeFault = failsAwayFromStart && common !== undefined;
-  if (isCrossNodeFault) return passesElsewhere || passes.length > 0 ? nodes : [];
-  const passesOnSuspects = passing.some((node) => nodes.includes(node));
-  return passesElsewhere && !passesOnSuspects ? nodes : [];
+  // A test may begin on the faulty node and still pass, if the fault shows only in steps that cross to another node.
+  const isCrossNodeFault = failsAwayFromStart && commonNode !== undefined;
+  if (isCrossNodeFault) return passesElsewhere || passes.length > 0 ? suspectedNodes : [];
+  const passesOnSuspects = passingNodes.some((node) => suspectedNodes.includes(node));
+  return passesElsewhere && !passesOnSuspects ? suspectedNodes : [];
 }
 
-/** Returns the providers that served the failures, if others served all passed tests. */
+/** Returns the providers that served the failed tests, if only other providers served the passed tests. */
 function separatingProviders(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
   const providerOf = (testCase: JudgedCase): string | undefined => dataString(testCase, 'servedProvider');
   if (passes.length === 0 || [...failures, ...passes].some((testCase) => providerOf(testCase) === undefined)) return [];
@@ -91,30 +98,30 @@ function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefine
     failedWith(testCase, ...PROVIDER_ERRORS) || dataString(testCase, 'by') === 'upstream';
   const providers = unique(failures.flatMap(providersOf));
   if (providers.length > 0 && failures.every(isProviderError)) return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
-  // A time-out may only show that the endpoint is slower than the spec allows.
-  const isCutOff = (testCase: JudgedCase): boolean => {
+  // A time-out while waiting for a response is no failed connection. The endpoint may just be slower than the spec allows.
+  const failedToConnect = (testCase: JudgedCase): boolean => {
     const errorClass = dataString(testCase, 'class') ?? '';
     return failedWith(testCase, 'no-answer') && (errorClass === 'connect-timeout' || !isTimeout(errorClass));
   };
-  const nodes = unique(failures.filter(isCutOff).flatMap(nodesOfFailedStep));
-  const isAllCutOff = failures.every((testCase) => isCutOff(testCase) || testCase.cell.entry === 'balancer');
-  return nodes.length > 0 && isAllCutOff ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
+  const nodes = unique(failures.filter(failedToConnect).flatMap(nodesOfFailedStep));
+  const allDirectTestsFailedToConnect = failures.every((testCase) => failedToConnect(testCase) || testCase.cell.entry === 'balancer');
+  return nodes.length > 0 && allDirectTestsFailedToConnect ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
 }
 
 /** Whether the request succeeded, and only its content or its time missed an expectation. */
-const gotResponse = (testCase: JudgedCase): boolean =>
+const missedOnlyExpectation = (testCase: JudgedCase): boolean =>
   dataNumber(testCase, 'status') < 300 && failedWith(testCase, 'unmet-expectation', 'differs', 'too-slow');
 
-/** Separates wrong content from rejected requests, if a spec fails everywhere and only some nodes reject it. Those nodes have their own problem. */
+/** Splits the failures in two, if some nodes reject the request and all others only miss an expectation. The rejecting nodes get a scope. */
 function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
-  const [answered, rejected] = partition(failures, gotResponse);
-  if (answered.length === 0 || rejected.length === 0) return undefined;
-  const scope = scopeAmongTargets(rejected, [...passes, ...answered]);
-  const answeredScope = scopeAmongTargets(answered, passes);
-  if (scope?.kind !== 'node' || answeredScope !== undefined) return undefined;
+  const [accepted, rejected] = partition(failures, missedOnlyExpectation);
+  if (accepted.length === 0 || rejected.length === 0) return undefined;
+  const rejectedScope = scopeAmongTargets(rejected, [...passes, ...accepted]);
+  const acceptedScope = scopeAmongTargets(accepted, passes);
+  if (rejectedScope?.kind !== 'node' || acceptedScope !== undefined) return undefined;
   return [
-    { failures: rejected, scope: { ...scope, kind: 'differently' } },
-    { failures: answered, scope: undefined },
+    { failures: rejected, scope: { ...rejectedScope, kind: 'differently' } },
+    { failures: accepted, scope: undefined },
   ];
 }
 

@@ -20,11 +20,10 @@ import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
 
-// A spec is a test that the user wrote, and a claim is a finding that a built-in rule proposes. This file attaches failed and skipped specs
-// to the claims that explain them, so that one fault gives one finding. A claim's suspects (`culprits`) each have a kind (`factor`) and a
-// name (`level`). A test case has its result in `verdict`, and the status of its deciding response in `basis`.
+// A spec is a test that the user wrote, and a claim is a finding that a built-in rule proposes.
+// This file attaches failed and skipped specs to the claims that explain them, so that one fault gives one finding.
 
-/** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */
+/** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
 const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
 
 /** A claim of the built-in rules, with the failures that it rests on. */
@@ -33,6 +32,7 @@ interface Cause {
   readonly failures: readonly JudgedCase[];
 }
 
+/** Returns the names of the claim's suspects of one kind, such as `node`. */
 const suspectsOfKind = ({ finding }: Claim, kind: string): readonly string[] =>
   finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
 
@@ -44,22 +44,24 @@ function calledProviders(testCase: JudgedCase): readonly string[] {
 
 function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string[]): boolean {
   const { cluster, contract } = view.ctx;
-  const nameOf = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
-  const models = cluster.routes.filter(({ id }) => routes.includes(id)).map(({ model }) => nameOf(model));
-  return specOfCase(view, testCase)?.steps.some(({ action }) => action.kind === 'chat' && models.includes(nameOf(action.model))) === true;
+  const normalizeModel = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
+  const models = cluster.routes.filter(({ id }) => routes.includes(id)).map(({ model }) => normalizeModel(model));
+  return (
+    specOfCase(view, testCase)?.steps.some(({ action }) => action.kind === 'chat' && models.includes(normalizeModel(action.model))) === true
+  );
 }
 
-/** Whether the suspects of a claim are on the path of a test. A balancer that does not name the node may have chosen any. */
+/** True if the test involves the claim's suspects. A test through the balancer may involve any node, if the serving node is unknown. */
 function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
   const nodes = suspectsOfKind(claim, 'node');
   const providers = suspectsOfKind(claim, 'provider');
   const routes = suspectsOfKind(claim, 'route');
-  const others = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
+  const otherSuspects = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
   return (
     (nodes.length === 0 || mayBeCausedByNodes(testCase, nodes) || isOnUnknownNode(testCase)) &&
     (providers.length === 0 || calledProviders(testCase).some((provider) => providers.includes(provider))) &&
     (routes.length === 0 || callsRoute(view, testCase, routes)) &&
-    involvesSuspects(testCase, others)
+    involvesSuspects(testCase, otherSuspects)
   );
 }
 
@@ -67,16 +69,18 @@ function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim
 const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
   isFailedCase(second) && first.verdict.code === second.verdict.code && dataNumber(first, 'line') === dataNumber(second, 'line');
 
-/** Whether the failures of a cause have the error of this test. A cause that shows only in chats explains only chats over the same providers. */
+/** True if one of the cause's failures has the same kind of error as this test. */
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
   if (failedOnlyByTiming(testCase)) return failures.some(failedOnlyByTiming);
   if (suspectsOfKind(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
   const providers = providersOf(testCase);
+  // A failed chat is comparable only if it shares a provider or the result code with the test.
   const isComparable = (failure: JudgedCase): boolean =>
     !isChat(failure) ||
     providers.some((provider) => providersOf(failure).includes(provider)) ||
     testCase.verdict.code === failure.verdict.code;
+  // `basis.status` is the HTTP status of the response that decided a test case.
   return failures.some(
     (failure) => failure.basis !== undefined && failure.basis.status === testCase.basis?.status && isComparable(failure),
   );
@@ -102,14 +106,14 @@ function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]):
       !withoutSuspects.some((other) => sameFailure(testCase, other)) &&
       (passesWithoutSuspects || showsSameError(testCase, cause)),
   );
-  // A failure behind the balancer is a node's only if that node fails directly too.
+  // A claim about nodes needs at least one explained failure whose node is known.
   const isAboutNodes = suspectsOfKind(cause.claim, 'node').length > 0;
-  const direct = explained.filter((testCase) => !isOnUnknownNode(testCase));
-  return isAboutNodes && direct.length === 0 ? [] : explained;
+  const explainedOnKnownNodes = explained.filter((testCase) => !isOnUnknownNode(testCase));
+  return isAboutNodes && explainedOnKnownNodes.length === 0 ? [] : explained;
 }
 
-/** True if a skipped spec would certainly have been an error: its severity is `error`, and all its providers have failed. */
-const hasNoOtherProvider = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
+/** True if the spec has the severity `error`, and all of its providers have failed. */
+const isCertainError = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
   specOfCase(view, testCase)?.severity === 'error' && providersOf(testCase).every((provider) => failedProviders.includes(provider));
 
 const skippedSpecs = memoizePerObject((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
@@ -118,7 +122,7 @@ const skippedSpecs = memoizePerObject((view: RunView) => [...casesBySpec(view).v
 function withSkippedSpecs(view: RunView, claim: Claim): Claim {
   const providers = suspectsOfKind(claim, 'provider');
   const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => passesThroughSuspects(view, testCase, claim));
-  const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => hasNoOtherProvider(view, testCase, providers));
+  const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => isCertainError(view, testCase, providers));
   return {
     ...claim,
     finding: isError ? { ...claim.finding, severity: 'error' } : claim.finding,
@@ -126,14 +130,14 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
   };
 }
 
-/** Adds to each claim of the built-in rules the tests of specs that it explains. A warning explains no failure, because it fails no run. */
+/** Adds to each claim the spec tests that it explains. A claim that is only a warning gets no failed tests, because it fails no run. */
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
-  const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
+  const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
   const alreadyExplained = new Set<JudgedCase>();
   return claims.map((claim) => {
     const cause = { claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) };
-    const tests = claim.finding.severity === 'warning' ? [] : failing.flatMap((ofSpec) => explainedBy(view, cause, ofSpec));
+    const tests = claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((testsOfSpec) => explainedBy(view, cause, testsOfSpec));
     const added = tests.filter((testCase) => !alreadyExplained.has(testCase));
     for (const testCase of added) alreadyExplained.add(testCase);
     const explains = [...claim.explains, ...added.map(({ id }) => id)];

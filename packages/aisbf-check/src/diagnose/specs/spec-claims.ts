@@ -10,8 +10,8 @@ import type { Claim } from '../rule.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
 
-// A spec is a test that the user wrote, and a claim is a proposed finding. A scope names the components with which the failures of a spec
-// correlate. A test case has the name of its spec in `cell.part`, and its result in `verdict`.
+// A spec is a test that the user wrote. A scope names the components on which the failures of a spec depend.
+// `testCase.cell.part` is the name of a test case's spec.
 
 const RULE = 'specs';
 const MAX_FACTS = 4;
@@ -23,7 +23,7 @@ function shortened(name: string, max: number): string {
   return characters.length <= max ? name : `${characters.slice(0, max - 1).join('')}…`;
 }
 
-/** Whether a claim is about specs that no built-in rule explains. */
+/** True if this file proposed the claim. */
 export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
 const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
@@ -61,10 +61,14 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
     const finding = { id: 'spec-fails', values: { name: shortened(name, MAX_NAME_LENGTH.alone) } } as const;
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
-  const specsFail =
+  const titleStart =
     otherNames.length === 0 ? `Spec "${shortened(name, MAX_NAME_LENGTH.withComponent)}" fails` : `${otherNames.length + 1} specs fail`;
   const { kind, suspects, rivals = [] } = scope;
-  const finding = { id: 'spec-fails-on-component', variant: kind === 'node' ? undefined : kind, values: { specsFail } } as const;
+  const finding = {
+    id: 'spec-fails-on-component',
+    variant: kind === 'node' ? undefined : kind,
+    values: { specsFail: titleStart },
+  } as const;
   // `aliased` means that the alternative suspects (`rivals`) fit the failures equally well.
   return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
 }
