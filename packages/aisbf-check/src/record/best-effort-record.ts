@@ -9,19 +9,19 @@ export interface BestEffortRecordOptions {
   readonly onRecordLost?: ((error: Error) => void) | undefined;
 }
 
-/** Writes a run record for as long as that works, because a full disk is no reason to abort a diagnosis. */
+/** Writes a run record, and stops writing after the first failure. A full disk is no reason to abort a diagnosis. */
 export class BestEffortRecord implements Disposable {
   #writer: RecordWriter | undefined;
   #path: string | undefined;
   readonly #onRecordLost: BestEffortRecordOptions['onRecordLost'];
 
   /** @throws {RecordError} if the file cannot be created and there is no `onRecordLost` */
-  constructor({ record, onRecordLost }: BestEffortRecordOptions) {
+  constructor({ record: path, onRecordLost }: BestEffortRecordOptions) {
     this.#onRecordLost = onRecordLost;
-    if (record === undefined) return;
+    if (path === undefined) return;
     this.#tryOrGiveUp(() => {
-      this.#writer = new RecordWriter(record);
-      this.#path = record;
+      this.#writer = new RecordWriter(path);
+      this.#path = path;
     });
   }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { COMPARED_TOPICS, type ComparedClusters } from '../model/configuration-snapshot.js';
 
-// `gate --against` compares the configuration of a candidate cluster with that of a reference cluster. These schemas describe its input.
+// The command `gate --against` compares the configuration of a candidate cluster with the configuration of a reference cluster.
 
 const strings = z.array(z.string());
 
@@ -19,8 +19,10 @@ const snapshot = z.looseObject({
   environment: z.string(),
   at: z.string(),
   nodes: strings,
+  // Whether the cluster file declares a global token and a MySQL connection.
   declares: z.array(z.enum(['global', 'mysql'])),
   topics: itemsByTopic,
+  // Only the names of the items, which can be read without a token.
   names: itemsByTopic,
   database: z
     .looseObject({ schema: z.string(), host: z.string(), uuid: z.string().exactOptional(), startedAt: z.number().exactOptional() })

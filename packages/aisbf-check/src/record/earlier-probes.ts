@@ -3,8 +3,9 @@ import type { Row, SqlResponse } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 
 /**
- * Migrates a probe (a request that a check sends) whose title, SQL statement or path has changed since a released version. Results are
- * looked up by the probe's key, `TITLE #HASH`, which depends on all three. Without a migration, checks would not find the old result.
+ * A migration for a probe (a request that a check sends) that has changed since an earlier version of this tool. Checks look up a
+ * recorded result by the probe's key, `TITLE #HASH`. The key changes with the probe's title, SQL statement or path, so without a
+ * migration checks would not find the result in an old record.
  */
 export interface EarlierProbe {
   /** Returns the key of the equivalent current probe, or undefined if this migration does not apply. */
@@ -18,13 +19,13 @@ export interface EarlierProbe {
  * had left behind, and the current one excludes them.
  */
 function migrationExcludingTestRows(column: string, table: string): EarlierProbe {
-  const sql = `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ?`;
-  const currentSql = `${sql} AND c.${column} NOT LIKE 'aisbf-check-%'`;
-  // The hash also covers a number that distinguishes repeats of a statement. This query always has the default.
+  const earlierSql = `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ?`;
+  const currentSql = `${earlierSql} AND c.${column} NOT LIKE 'aisbf-check-%'`;
+  // The hash also covers a number that distinguishes repeats of a statement. For this query, the number is always 0.
   const repeatNumber = 0;
   return {
     keyOf: (recorded) => {
-      if (recorded.kind !== 'sql' || recorded.sql !== sql) return undefined;
+      if (recorded.kind !== 'sql' || recorded.sql !== earlierSql) return undefined;
       const currentHash = digest([recorded.account, currentSql, recorded.params, repeatNumber]);
       return recorded.key.replace(/#[0-9a-f]+/, `#${currentHash}`);
     },

@@ -50,6 +50,7 @@ const response = z.discriminatedUnion('kind', [
     protocol: z.string(),
     serverName: z.string(),
     chain: z.array(z.looseObject({ subject: z.string(), validTo: z.string(), fingerprint: z.string() })),
+    // `untrusted` and `wrongName` hold the error if the certificate is not trusted, or is not valid for `serverName`.
     untrusted: z.string().exactOptional(),
     wrongName: z.string().exactOptional(),
   }),
@@ -106,6 +107,7 @@ const plannedShape = z.looseObject({
   completionsForAll: z.number().exactOptional(),
 });
 
+/** Lists test cases that were repeated. `nth` is the number of the attempt. */
 const repeatedShape = z.looseObject({ type: z.literal('repeated'), nth: z.number(), cells: z.array(z.string()) });
 
 /** The stored result (`verdict`) of one test case. */
@@ -121,7 +123,8 @@ const judgedShape = z.looseObject({
   }),
 });
 
-const decidedShape = z.looseObject({
+/** The contract that the run uses. A contract describes the API of an AISBF release, and `quirks` are known deviations from it. */
+const contractDecidedShape = z.looseObject({
   type: z.literal('contract-decided'),
   contract: z.string(),
   release: z.string(),
@@ -129,7 +132,7 @@ const decidedShape = z.looseObject({
   why: z.string(),
 });
 
-/** The machine that sent the probes. `starved` lists the periods in which this tool got no processor time, as start and end. */
+/** The machine that sent the probes. `starved` lists the periods in which this tool got no processor time, each as `[start, end]`. */
 const observer = z.looseObject({ starved: z.array(z.tuple([z.number(), z.number()])) });
 const endedShape = z.looseObject({
   type: z.literal('run-ended'),
@@ -144,6 +147,7 @@ const endedShape = z.looseObject({
 /** Validates the first line of a record. The cluster in it is validated by `reviveCluster`. */
 export const startedShape = z.looseObject({
   type: z.literal('run-started'),
+  // The version of the record format.
   record: z.literal(RECORD_VERSION),
   tool: z.string(),
   at: z.string(),
@@ -151,6 +155,7 @@ export const startedShape = z.looseObject({
   cluster: z.looseObject({}),
   checks: z.array(z.looseObject({ id: z.string(), version: z.number() })),
   selection: z.record(z.string(), z.array(z.string())).exactOptional(),
+  // Shard number `index` out of `of` shards. `run` is the seed of the whole run.
   shard: z.looseObject({ index: z.int().min(1), of: z.int().min(1), run: z.string() }).exactOptional(),
   // The location from which the probes were sent.
   vantage: z.string().exactOptional(),
@@ -168,7 +173,7 @@ export const laterEvent = z.union(
     z.custom<Planned>((value) => plannedShape.safeParse(value).success),
     z.custom<Repeated>((value) => repeatedShape.safeParse(value).success),
     z.custom<Judged>((value) => judgedShape.safeParse(value).success),
-    z.custom<ContractDecided>((value) => decidedShape.safeParse(value).success),
+    z.custom<ContractDecided>((value) => contractDecidedShape.safeParse(value).success),
     z.custom<RunEnded>((value) => endedShape.safeParse(value).success),
   ],
   'not an event of a run',

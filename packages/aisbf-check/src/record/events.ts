@@ -7,8 +7,8 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
 /*
- * The events of a run record, which is a file with one JSON event per line. The field names are part of the stored format: a `cell` is a
- * test case, a `verdict` is its result, and to "judge" a test case is to compute that result from the recorded responses.
+ * The events of a run record, which is a file with one JSON event per line. The field names are part of the stored format, in which a
+ * test case is called a `cell`.
  */
 
 /** The version of the record format. */
@@ -32,7 +32,7 @@ export interface RunStarted {
   readonly vantage?: string;
   /** The name of the record whose failed test cases this run repeats. */
   readonly replayOf?: string;
-  /** Check ids that the cluster file lists under `require`, but that do not exist. They are stored to tell them from filtered-out checks. */
+  /** Unknown check ids that the cluster file lists under `require`. Without this list, they would look like checks that a filter excluded. */
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
@@ -44,11 +44,11 @@ export interface Shard {
   readonly index: number;
   /** The total number of shards. */
   readonly of: number;
-  /** The seed of the whole run. Each shard derives its own from it, so that the prompts and test rows of shards do not collide. */
+  /** The seed of the whole run. Each shard derives its own seed from this one, so that the prompts and test rows of shards differ. */
   readonly run: string;
 }
 
-/** The contract (the expected behaviour of a node) that the run uses, and why it was chosen. */
+/** The contract that the run uses, and why it was chosen. A contract describes the API of an AISBF release. */
 export interface ContractDecided {
   readonly type: 'contract-decided';
   readonly contract: string;
@@ -64,7 +64,7 @@ export interface Planned {
   readonly cells: readonly TestCase[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number };
-  /** For a shard: the indexes of its test cases in the plan of the whole run, and the size of that plan. */
+  /** For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`). */
   readonly share?: { readonly places: readonly number[]; readonly of: number };
   /**
    * The number of completions needed to test every identity on every node. It is set only if the budget is smaller, in which case each
@@ -76,12 +76,12 @@ export interface Planned {
 /** Test cases that were repeated with new requests, because the failures had several possible explanations. */
 export interface Repeated {
   readonly type: 'repeated';
-  /** The number of the attempt, 2 for the first repeat. It is part of the keys of their requests. */
+  /** The number of the attempt, 2 for the first repeat. The keys of the new requests contain this number. */
   readonly nth: number;
   readonly cells: readonly CaseId[];
 }
 
-/** The stored result of a test case. An exported record has shortened responses, so it stores the results that they no longer show. */
+/** The stored result (`verdict`) of a test case. An export shortens the responses, so some results can no longer be computed from them. */
 export interface Judged {
   readonly type: 'judged';
   readonly cell: CaseId;
@@ -94,11 +94,13 @@ export interface Observed {
   readonly observation: Observation;
 }
 
-/** What a run consumed. A response that reports no usage counts with its reserved tokens. `cost` needs a price in the cluster file. */
+/** What a run consumed. */
 export interface Spent {
   readonly requests: number;
   readonly completions: number;
+  /** If a response reports no usage, the tokens that were reserved for its request are counted. */
   readonly tokens?: number;
+  /** Present only if the cluster file declares a price. */
   readonly cost?: number;
 }
 
@@ -128,14 +130,14 @@ export interface RunRecord {
   readonly observations: readonly Observation[];
   /** Absent if no test case was repeated. */
   readonly repeated?: readonly Repeated[];
-  /** Only exported records have stored results. All other test cases are judged from the responses. */
+  /** Only exported records have stored results. All other results are computed from the responses. */
   readonly judged?: readonly Judged[];
   readonly ended?: RunEnded;
   /** Present if the record was merged from several runs. */
   readonly merged?: MergedFrom;
 }
 
-/** The runs that a record was merged from: the shards of one run, or runs from several locations (`vantage`). Each is judged separately. */
+/** The runs that a record was merged from: the shards of one run, or runs from several locations (`vantage`). Each is evaluated alone. */
 export interface MergedFrom {
   readonly by: 'shard' | 'vantage';
   readonly parts: readonly RunRecord[];

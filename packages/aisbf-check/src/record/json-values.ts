@@ -46,7 +46,8 @@ function bytesToParse(text: string): number {
 function parseValue(text: string, line: number): JsonValue {
   if (text.length > MIN_LENGTH_FOR_HEAP_CHECK) checkHeap(bytesToParse(text));
   try {
-    return { line, value: JSON.parse(text.endsWith(',') ? text.slice(0, -1) : text) };
+    const withoutTrailingComma = text.endsWith(',') ? text.slice(0, -1) : text;
+    return { line, value: JSON.parse(withoutTrailingComma) };
   } catch (error) {
     return { line, error };
   }
@@ -84,7 +85,7 @@ export async function* jsonValues(batches: AsyncIterable<readonly string[]>): As
       depth += opened - closed;
       const firstLine = pendingLines[0] ?? '';
       const startsLikeJson = /^[{[]/.test(firstLine);
-      // A line that is not JSON is reported only once another line follows it, because a crash may leave zero bytes at the end of the file.
+      // Text that is not JSON is an error only if another line follows. As the last line, it may be the NUL bytes that a crash left.
       const needsMoreLines = startsLikeJson ? depth > 0 : pendingLines.length === 1;
       if (needsMoreLines) continue;
       checkValueLength(pendingLength);

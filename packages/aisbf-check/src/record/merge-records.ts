@@ -13,7 +13,7 @@ import { mergedPlan } from './merged-plan.js';
 /** Returns the single runs of a merged record, or else the record itself. */
 export const runsIn = (record: RunRecord): readonly RunRecord[] => record.merged?.parts.flatMap(runsIn) ?? [record];
 
-/** Combines the events of the parts into one record. `started` is its first event, which gets the start time of the earliest part. */
+/** Combines the events of the parts into one record. The record's first event is `started`, with the start time of the earliest part. */
 function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: RunStarted): RunRecord {
   const earliest = [...parts].sort((a, b) => Date.parse(a.started.at) - Date.parse(b.started.at))[0];
   const contractDecision = parts.find((part) => part.decided !== undefined)?.decided;
@@ -45,14 +45,14 @@ function mergeShards(shards: readonly RunRecord[]): RunRecord {
 }
 
 /**
- * Merges the records of a run's shards, of the same run from several locations (vantage points), or both. Each test case is still judged
- * only from the responses of its own part, so that observations from different machines and times are not mixed.
+ * Merges the records of a run's shards, the records of runs from several locations, or both. Each test case is still evaluated only
+ * with the responses of its own part, so that observations from different machines and times are not mixed.
  *
  * @throws {RecordError} if the records do not belong together
  */
 export function mergeRecords(records: readonly RunRecord[]): RunRecord {
   const runs = records.flatMap(runsIn);
-  // The prefix keeps a name such as `2` from being reordered as an integer key.
+  // The prefix `from` keeps the groups in order. An object would move an integer key, such as a location named `2`, to the front.
   const byVantage = Object.values(groupBy(runs, ({ started }) => `from ${started.vantage ?? ''}`));
   if (byVantage.length === 1) return mergeShards(runs);
   assertVantagesNamed(runs);

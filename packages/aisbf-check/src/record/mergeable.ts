@@ -26,15 +26,15 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
   if (a.shard?.of !== b.shard?.of) return `one run has ${a.shard?.of} shards and the other ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
   if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different test cases';
-  // `share.of` is the number of test cases of the whole run. It depends on the contract, the behaviour expected of the detected release.
+  // `share.of` is the number of test cases of the whole run. It depends on the contract, which describes the API of an AISBF release.
   const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
     return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;
   // The path of the cluster file may differ between machines.
   const [clusterA, clusterB] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
   const keys = new Set([...Object.keys(clusterA ?? {}), ...Object.keys(clusterB ?? {})]);
-  const different = [...keys].filter((key) => JSON.stringify(clusterA?.[key]) !== JSON.stringify(clusterB?.[key]));
-  return different.length === 0 ? undefined : `their cluster files differ in ${different.join(', ')}`;
+  const differingKeys = [...keys].filter((key) => JSON.stringify(clusterA?.[key]) !== JSON.stringify(clusterB?.[key]));
+  return differingKeys.length === 0 ? undefined : `their cluster files differ in ${differingKeys.join(', ')}`;
 }
 
 /** @throws {RecordError} unless the records are different shards of one run */

@@ -3,7 +3,7 @@ import { describeRecord } from './mergeable.js';
 
 // Builds the last event of a record that was merged from several runs, its "parts".
 
-/** If one part started longer than this after another had ended, the cluster may have changed in between. */
+/** If a part started more than this time after another part ended, the cluster may have changed in between. */
 const MAX_GAP_MS = 10 * 60_000;
 
 type Amount = keyof Spent;
@@ -18,19 +18,19 @@ export function sumSpent(runs: readonly Spent[]): Spent {
 
 /** Returns a warning if the last part started more than `MAX_GAP_MS` after the first part ended. */
 function timeProblems(parts: readonly RunRecord[]): readonly string[] {
-  const latest = parts.reduce((latestSoFar, part) =>
+  const lastStartedPart = parts.reduce((latestSoFar, part) =>
     Date.parse(part.started.at) > Date.parse(latestSoFar.started.at) ? part : latestSoFar,
   );
-  const endTimesMs = parts.map(({ ended }) => Date.parse(ended?.at ?? latest.started.at));
-  const gapMs = Date.parse(latest.started.at) - Math.min(...endTimesMs);
+  const endTimesMs = parts.map(({ ended }) => Date.parse(ended?.at ?? lastStartedPart.started.at));
+  const gapMs = Date.parse(lastStartedPart.started.at) - Math.min(...endTimesMs);
   return gapMs <= MAX_GAP_MS
     ? []
     : [
-        `${describeRecord(latest)} began ${Math.round(gapMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
+        `${describeRecord(lastStartedPart)} began ${Math.round(gapMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
       ];
 }
 
-/** Returns a warning if the parts used different contracts. A contract is the behaviour that is expected of an AISBF release. */
+/** Returns a warning if the parts used different contracts. A contract describes the API of an AISBF release. */
 function contractProblems(parts: readonly RunRecord[]): readonly string[] {
   const decisions = parts.map(({ decided }) => decided).filter((decision) => decision !== undefined);
   const contracts = new Set(decisions.map(({ contract, release }) => `${contract} ${release}`));

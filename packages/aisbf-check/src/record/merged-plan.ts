@@ -20,8 +20,8 @@ export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
 }
 
 /**
- * Merges lists that have one item for each test case of a part. Items of shards are sorted by their index in the plan of the whole run
- * (`share.places`). Items of other parts follow in their given order.
+ * Concatenates one list from each part. Each list has one item for each test case of its part. A shard stores the indexes of its test
+ * cases in the plan of the whole run (`share.places`), and its items are sorted by those indexes. Items without an index come last.
  */
 export function mergeInPlanOrder<P extends { readonly share?: Planned['share'] }, T>(
   parts: readonly P[],

@@ -4,8 +4,8 @@ import { bracketKey, convergenceKey } from '../model/series-key.js';
 import { EARLIER_PROBES, type EarlierProbe } from './earlier-probes.js';
 
 /*
- * An observation is a recorded probe (its `question`) with its outcome. Checks look it up by the probe's key, `TITLE #HASH`. If a probe
- * has changed since the record was written, its old key must be replaced with the current one.
+ * An observation is a recorded probe (its `question`) with its outcome. Checks look up an observation by the probe's key, `TITLE #HASH`.
+ * If a probe has changed since the record was written, its old key must be replaced with its current key.
  */
 
 type Migrations = readonly EarlierProbe[];
@@ -31,7 +31,7 @@ function migrateBracket(recorded: BracketRequest, migrations: Migrations): Brack
     teardown: recorded.teardown.map((step) => migrateKey(step, migrations)),
   };
   const title = titleOf(recorded.key);
-  // A key that was not computed from the steps does not change with them.
+  // The key is recomputed only if the old key was computed from the steps.
   const isKeyFromSteps = recorded.key === bracketKey(title, recorded);
   return isKeyFromSteps ? { ...recorded, ...steps, key: bracketKey(title, steps) } : recorded;
 }
@@ -52,7 +52,7 @@ function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations
   return isKeyFromSteps ? { ...recorded, ...steps, key: convergenceKey(title, steps) } : recorded;
 }
 
-/** The key of a probe with several steps is computed from the keys of its steps, so it changes when one of them is migrated. */
+/** Migrates the key of a probe. For a probe with several steps, the keys of the steps are migrated too. */
 function migrateProbe(recorded: ProbeRequest, migrations: Migrations): ProbeRequest {
   const probe = migrateKey(recorded, migrations);
   if (probe.kind === 'bracket') return migrateBracket(probe, migrations);

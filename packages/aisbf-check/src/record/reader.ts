@@ -36,14 +36,14 @@ interface CollectedRun {
   judged?: Judged[];
 }
 
-/** A record holds only the names of the cluster's secrets, so secrets in its responses can be recognised only by their form. */
+/** A record lacks the values of the cluster's secrets. So the redactor can recognise a secret only by its form, such as a URL's password. */
 const NO_KNOWN_SECRETS = [] as const;
 /** Returns the redactor of a run. It is created once for each run. */
 const redactorOf = memoizePerObject((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
 
 /**
- * Reads a run record, which may be merged or exported. It ignores a truncated last line, which a killed run leaves. The cluster's secrets
- * are restored with their names only. Earlier versions recorded secrets that nodes returned, and those are redacted now.
+ * Reads a run record, which may be merged or exported. A killed run may leave a truncated last line, which is ignored. The secrets of
+ * the returned cluster have names but no values. Responses are redacted again, because earlier versions recorded secrets in them.
  *
  * @throws {RecordError} if the file is unreadable, too large, not a record, or of another format version
  */
@@ -115,6 +115,7 @@ function addEvent(runs: CollectedRun[], json: unknown): void {
 }
 
 function parseRunStarted(json: unknown): RunStarted {
+  // The field `record` holds the version of the record format.
   const version = z.looseObject({ record: z.number() }).safeParse(json);
   if (version.success && version.data.record !== RECORD_VERSION) {
     throw new Error(`it is of version ${version.data.record}, and this program reads version ${RECORD_VERSION}`);

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 const MB = 1_000_000;
 const MIB = 2 ** 20;
 
-/** The limits leave room for a merged record of 1,000 nodes, which has 249 MB in 200,000 lines, or 12 million lines if it is indented. */
+/** The limits leave room for the merged record of a 1,000-node cluster: 249 MB in 200,000 lines, or in 12 million lines if indented. */
 const MAX_BYTES = 1_000 * MB;
 const MAX_LINES = 50_000_000;
 /** V8 has no string longer than 536 million characters. */
@@ -62,7 +62,7 @@ const HEAP_LIMIT = heapLimit();
 const COLLECT_ABOVE = 0.9;
 const REFUSE_ABOVE = 0.8;
 
-/** Refuses to go on if `moreBytes` would not fit into the heap. V8 would abort the process instead, and nothing can catch that. */
+/** Throws if `moreBytes` would not fit into the heap. Without this check V8 would abort the process, which no code can catch. */
 export function checkHeap(moreBytes: number): void {
   const neededShareOfHeap = (): number => (getHeapStatistics().used_heap_size + moreBytes) / HEAP_LIMIT;
   if (neededShareOfHeap() <= COLLECT_ABOVE) return;
@@ -70,8 +70,8 @@ export function checkHeap(moreBytes: number): void {
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
   if (neededShareOfHeap() <= REFUSE_ABOVE) return;
-  const limit = Math.round(HEAP_LIMIT / MIB);
+  const limitMib = Math.round(HEAP_LIMIT / MIB);
   throw new RecordTooLarge(
-    `it is too large for the memory limit of ${limit} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limit)}`,
+    `it is too large for the memory limit of ${limitMib} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limitMib)}`,
   );
 }

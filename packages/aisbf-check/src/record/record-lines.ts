@@ -49,7 +49,7 @@ const LINE_FEED = 0x0a;
 function countLineFeeds(bytes: Buffer): number {
   let count = 0;
   for (let index = bytes.indexOf(LINE_FEED); index !== -1; index = bytes.indexOf(LINE_FEED, index)) {
-    // A call of `indexOf` for each of many empty lines would be slow.
+    // Consecutive line feeds are counted in this loop, because one call of `indexOf` for each empty line would be slow.
     for (; bytes[index] === LINE_FEED; index++) count++;
   }
   return count;

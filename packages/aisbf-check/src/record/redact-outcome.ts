@@ -9,8 +9,8 @@ import type { Redactor } from './redact.js';
 const MAX_ERROR_MESSAGE_LENGTH = 1000;
 
 /**
- * Checks need the whole body of a successful JSON or stream response. For pages and errors, which may echo the request, the beginning is
- * enough. Even a whole body is bounded, because its size was limited when it was received.
+ * Checks need the whole body of a successful JSON or stream response. The size of that body was already limited when it was received.
+ * For HTML pages and errors, which may echo the request, the beginning is enough.
  */
 const isKeptWhole = ({ status, headers: { 'content-type': type = '' } }: HttpResponse): boolean =>
   status === 200 && (mayBeJsonContentType(type) || type.startsWith('text/event-stream'));

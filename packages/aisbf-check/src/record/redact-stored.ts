@@ -15,7 +15,7 @@ import { redactOutcome } from './redact-outcome.js';
  */
 
 const DEFAULT_VARIANT = 0;
-/** The values that built-in checks have hashed into a probe key to distinguish two reads of the same Redis key. */
+/** The hash of a probe key includes a variant, which distinguishes 2 reads of the same Redis key. Built-in checks have used these variants. */
 const REDIS_READ_VARIANTS = [DEFAULT_VARIANT, 'still-there'];
 
 /**
@@ -31,7 +31,7 @@ function redactRedisRequest(request: RedisRequest, redactor: Redactor): RedisReq
   return { ...request, op, key: `Redis ${op.name} ${op.key} #${digest([op, variant])}` };
 }
 
-/** A bracket is a probe that reads a store before, during (`meanwhile`) and after some HTTP requests. Its key depends on those reads. */
+/** A bracket is a probe that reads a store before, during (`meanwhile`) and after some HTTP requests. Its probe key depends on the reads. */
 function redactBracket(request: BracketRequest, redactor: Redactor): BracketRequest {
   const redactRead = (read: ReadRequest): ReadRequest => (read.kind === 'redis' ? redactRedisRequest(read, redactor) : read);
   const redacted = {
@@ -57,7 +57,7 @@ function redactJson(value: Json, redactor: Redactor): Json {
 const redactResult = (result: TestResult, redactor: Redactor): TestResult => ({
   ...result,
   reason: redactor.text(result.reason),
-  evidence: result.evidence.map((key) => redactor.text(key)),
+  evidence: result.evidence.map((probeKey) => redactor.text(probeKey)),
   data: mapValues(result.data, (value) => (value === undefined ? value : redactJson(value, redactor))),
 });
 

@@ -20,17 +20,17 @@ const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/
 
 /**
  * Removes secrets from whatever is about to be recorded. The run's own secrets are replaced with their names. Foreign secrets, such as a
- * password in a provider's URL, are recognised by their form and replaced with a marker that contains a keyed hash (a digest).
+ * password in a provider's URL, are recognised by their form and replaced with a marker, `[redacted:HASH]`.
  */
 export class Redactor {
-  /** These map each encoded form of a known secret to its replacement. */
+  /** These 2 maps give the replacement for each encoded form of a known secret. One map holds the long forms, the other the short forms. */
   readonly #longReplacements = new Map<string, string>();
   readonly #shortReplacements = new Map<string, string>();
   #longSecretsPattern: RegExp | undefined;
   #shortSecretsPattern: RegExp | undefined;
   readonly #foreign: ForeignSecrets;
 
-  /** @param run makes all redactors of one run give a secret the same digest; without it, the digests are unique to this instance */
+  /** @param run makes all redactors of that run give a secret the same marker; without a run, the markers are unique to this instance */
   constructor(secrets: Iterable<Secret> = [], run?: RedactedRun) {
     this.#foreign = new ForeignSecrets(run);
     for (const secret of secrets) this.add(secret);
@@ -55,10 +55,11 @@ export class Redactor {
     }
     this.#longSecretsPattern = alternation(this.#longReplacements, (forms) => `(?:${forms})`);
     // A short secret is replaced only after `Bearer`, or as the password of a URL.
-    this.#shortSecretsPattern = alternation(
-      this.#shortReplacements,
-      (forms) => `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])|(?<=:)(?:${forms})(?=@)`,
-    );
+    this.#shortSecretsPattern = alternation(this.#shortReplacements, (forms) => {
+      const asBearerToken = `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])`;
+      const asUrlPassword = `(?<=:)(?:${forms})(?=@)`;
+      return `${asBearerToken}|${asUrlPassword}`;
+    });
   }
 
   /** Returns the text with every secret replaced. */
@@ -71,7 +72,7 @@ export class Redactor {
     return this.#foreign.redactField(name, this.#withoutOwnSecrets(value));
   }
 
-  /** Replaces the digests that this instance made with their secrets, for a request to the cluster. The result must not be recorded. */
+  /** Replaces the markers that this instance made with their secrets, for a request to the cluster. The result must not be recorded. */
   restore(text: string): string {
     return this.#foreign.restore(text);
   }

@@ -9,7 +9,7 @@ import type { RunStarted } from './events.js';
 export type Narrowed = Pick<RunStarted, 'selection' | 'shard' | 'vantage' | 'replayOf'>;
 
 /**
- * Describes the checks of a run as `--check`, or as `--skip` if that list is shorter.
+ * Describes the selected checks as a `--check` option, or the other checks as a `--skip` option if their list is shorter.
  *
  * @param all the ids of all checks of the cluster
  */

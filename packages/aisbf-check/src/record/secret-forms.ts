@@ -27,8 +27,8 @@ function encodingsOf(text: string): readonly string[] {
 }
 
 /**
- * Base64 encodes each group of 3 bytes as 4 characters. Inside a longer text, the value may start `shift` bytes into a group. Returns the
- * characters of the groups that hold only bytes of the value, because the first and last group also depend on the surrounding text.
+ * Returns the base64 text that a value always produces inside a longer text. Base64 encodes each group of 3 bytes as 4 characters, and
+ * the value may start `shift` bytes into a group. A group that also holds neighbouring bytes is cut off, because its characters vary.
  */
 function base64PiecesAt(value: Buffer, shift: number): readonly string[] {
   const shifted = Buffer.concat([Buffer.alloc(shift), value]);

@@ -10,7 +10,7 @@ import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
 interface Attempt extends HttpAttempt {
-  /** Set if a trivial request was sent beside this chat, to test whether the whole node was blocked. */
+  /** The result of a trivial request that was sent during a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe: SideProbe | undefined;
 }
 
@@ -18,40 +18,43 @@ interface Attempt extends HttpAttempt {
 interface LastAttempt extends Attempt {
   readonly fromMs: number;
   readonly toMs: number;
-  /** What it took to get the request accepted: another User-Agent, or waiting for a rate limit. */
+  /** Set if the request needed another User-Agent, or had to wait for a rate limit. */
   readonly admission: Admission | undefined;
 }
 
 async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Attempt> {
   const { context, slowChats } = session;
   const sentMs = session.now();
+  // The context is unset early in a run. The default time-outs then apply.
   const timeouts = context === undefined ? nonChatTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
+  // The time-out for the headers is shortened if the target has timed out before. Otherwise this value is undefined.
   const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
-  // A target that has timed out before gets a shorter wait, which an extension would undo.
-  // Otherwise a request that is stuck behind a slow chat gets more time.
-  const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
-  const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
+  // A request that is stuck behind a slow chat gets more time. A shortened time-out is never extended.
+  const isShortened = headersTimeoutMs !== undefined;
+  const extension = isShortened ? undefined : (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs);
+  const stopTrackingChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
-  let tried: HttpAttempt;
+  let attempt: HttpAttempt;
   try {
     const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
-    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible });
+    attempt = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, isUninterruptible });
   } catch (error) {
-    tried = { outcome: outcomeOfThrown(error) };
+    attempt = { outcome: outcomeOfThrown(error) };
   }
   session.inFlight.end(request);
-  return { outcome: tried.outcome, thrown: tried.thrown, sideProbe: endChat?.(tried.outcome.kind === 'answered') };
+  const sideProbe = stopTrackingChat?.(attempt.outcome.kind === 'answered');
+  return { outcome: attempt.outcome, thrown: attempt.thrown, sideProbe };
 }
 
-function admissionOf(userAgent: string | undefined, limits: readonly LimitResponse[]): Admission | undefined {
-  const [limit] = limits;
-  if (limit === undefined) return userAgent === undefined ? undefined : { userAgent };
-  return { limited: { status: limit.status, by: limit.by, times: limits.length }, ...omitUndefined({ userAgent }) };
+function admissionOf(userAgent: string | undefined, rateLimitRejections: readonly LimitResponse[]): Admission | undefined {
+  const [first] = rateLimitRejections;
+  if (first === undefined) return userAgent === undefined ? undefined : { userAgent };
+  return { limited: { status: first.status, by: first.by, times: rateLimitRejections.length }, ...omitUndefined({ userAgent }) };
 }
 
 /**
- * Sends a request. It is sent again if it was rejected for something that only this client does: its User-Agent or its request rate.
+ * Sends a request, and sends it again if the target blocked this tool's User-Agent or request rate.
  *
  * @param maxWaitMs how long the request may wait for a rate limit
  */
@@ -62,25 +65,27 @@ export async function sendAndResendIfBlocked(
   maxWaitMs: number,
 ): Promise<LastAttempt> {
   const { rateLimits, userAgents } = session;
-  const latestMs = session.now() + maxWaitMs;
-  const limits: LimitResponse[] = [];
+  const deadlineMs = session.now() + maxWaitMs;
+  const rateLimitRejections: LimitResponse[] = [];
   for (;;) {
-    const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, latestMs));
+    // A request is paced (slowed down) if a rate limit is known to apply to it.
+    const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, deadlineMs));
     const fromMs = session.now();
     const userAgent = userAgents.userAgentFor(request);
     const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
-    const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
-    const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
+    const attempt = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, rateLimitRejections) };
+    const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     // If the request can wait no longer, its response is final even if it is a rejection.
-    const rejection = http === undefined || isWaitTooLong ? undefined : rateLimits.record(request, http, fromMs);
+    const rejection = response === undefined || isWaitTooLong ? undefined : rateLimits.record(request, response, fromMs);
     const isRateLimited = rejection !== undefined;
-    const mayBeUserAgent = !isRateLimited && userAgent === undefined && userAgents.isSuspect(request, outcome);
+    const isDefaultUserAgent = userAgent === undefined;
+    const mayBeUserAgent = !isRateLimited && isDefaultUserAgent && userAgents.isSuspect(request, outcome);
     const hasSwitchedUserAgent = mayBeUserAgent && (await userAgents.tryClientUserAgent(request));
     const shouldResend = isRateLimited || hasSwitchedUserAgent;
-    if (!shouldResend || session.signal.aborted) return last;
-    // A rejected chat produced no completion, so the repeat costs only a request.
+    if (!shouldResend || session.signal.aborted) return attempt;
+    // A rejected chat produced no completion, so the budget is charged for a plain request.
     const budgetShortfall = session.budget.charge(omit(request, ['chat']));
-    if (budgetShortfall !== undefined) return last;
-    if (isRateLimited) limits.push(rejection);
+    if (budgetShortfall !== undefined) return attempt;
+    if (isRateLimited) rateLimitRejections.push(rejection);
   }
 }

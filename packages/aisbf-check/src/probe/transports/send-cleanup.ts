@@ -16,8 +16,8 @@ export async function sendCleanupUnrecorded(session: Session, request: HttpReque
   const fromMs = session.now();
   const traceparent = session.trace.next();
   // The context is unset early in a run. The default time-outs then apply.
-  const timeouts = session.context && { timeouts: timeoutsOf(session.context, request) };
-  const options: HttpSendOptions = { isUninterruptible: true, userAgent: session.userAgents.userAgentFor(request), ...timeouts };
+  const timeoutOption = session.context && { timeouts: timeoutsOf(session.context, request) };
+  const options: HttpSendOptions = { isUninterruptible: true, userAgent: session.userAgents.userAgentFor(request), ...timeoutOption };
   const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, options)).outcome);
   return { outcome, fromMs, traceparent };
 }

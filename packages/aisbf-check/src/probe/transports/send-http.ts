@@ -14,21 +14,22 @@ import { sendAndResendIfBlocked } from './resend-if-blocked.js';
 /** The pauses before each retry. A request is retried only if this machine failed to send it. */
 const RETRY_PAUSES_MS = [100, 400] as const;
 
-/** The longest wait for a rate limit, for requests that are timed or are not essential. Other requests wait as long as it takes. */
+/** A request that cannot wait long (see `maxWaitOf`) waits at most this time for a rate limit. */
 const SHORT_WAIT_MS = 2_000;
 
-/** After this time a request has surely arrived, so one that hangs does not delay the next in an ordered series. */
+/** Some requests must arrive in order. A request has surely arrived after this time, so the next may be sent even if the first hangs. */
 const SURELY_ARRIVED_MS = 250;
 
+/** Returns how long a request may wait for a rate limit. */
 function maxWaitOf({ afterChats, pauseMs, to }: HttpRequest): number {
-  const isPartOfTimedSeries = pauseMs !== undefined;
-  // No declared route depends on the requests that go to the balancer after all chats.
+  const isSentAtSetTime = pauseMs !== undefined;
+  // The last requests to the balancer are inessential, because no route of the cluster file depends on them.
   const isInessential = afterChats === true && to.kind === 'balancer';
-  return isPartOfTimedSeries || isInessential ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
+  return isSentAtSetTime || isInessential ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
 }
 
-interface TimedAttempt extends SentRequest {
-  /** True for a completion that exceeded the latency limit of its routes. */
+interface SentRequestWithLateness extends SentRequest {
+  /** True for a chat that succeeded, but exceeded its latency limit. */
   readonly late: boolean;
 }
 
@@ -40,19 +41,20 @@ export interface SentRequest {
 }
 
 /**
- * Sends and records one HTTP request, subject to permissions, locks, limits, the budget and the protection of providers.
+ * Sends and records one HTTP request. The request is skipped if it is not allowed, exceeds the budget, or could harm a provider.
  *
- * @param bearerHeld true if the caller counts the completions of the request's token, and already holds the lock on that token
+ * @param holdsTokenLock true if the caller counts the completions of the request's token, and already holds the lock on that token
  */
-export async function sendHttp(session: Session, request: HttpRequest, bearerHeld = false): Promise<Observation> {
+export async function sendHttp(session: Session, request: HttpRequest, holdsTokenLock = false): Promise<Observation> {
   const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
   if (forbidden) return session.observe(request, forbidden, session.now());
-  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
     // A late chat is repeated once, unless the caller counts completions.
-    const repeat = bearerHeld ? undefined : confirmationRequest(request);
+    const repeat = holdsTokenLock ? undefined : confirmationRequest(request);
     const { observation, late } = await withNodeLocks(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
-    // Other chats may have delayed this one, so the repeat has the node to itself. Chats that wait for the lock then see its result.
+    // Other chats may have delayed this chat, so the repeat has the node to itself.
+    // The chat locks are still held, so waiting chats start only after the result of the repeat is known.
     if (late && repeat !== undefined && !session.seen.has(repeat.key)) {
       const alone = true;
       await withNodeLocks(session, repeat, alone, () => sendAndRecord(session, repeat));
@@ -64,10 +66,10 @@ export async function sendHttp(session: Session, request: HttpRequest, bearerHel
 }
 
 /** Sends a request once without recording it, for callers that poll and record only the last response. */
-export async function sendUnrecorded(session: Session, request: HttpRequest, bearerHeld = false): Promise<SentRequest> {
+export async function sendUnrecorded(session: Session, request: HttpRequest, holdsTokenLock = false): Promise<SentRequest> {
   const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
   if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
-  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
     return await withNodeLocks(session, request, needsNodeAlone(request), async () => {
       const { outcome, fromMs, sent } = await send(session, request, SHORT_WAIT_MS);
@@ -85,15 +87,16 @@ async function acquireLocks(session: Session, request: HttpRequest, locks: reado
   return release;
 }
 
-/** Whether no other chat may delay this one: it repeats (`confirms`) a late chat, or a user-written test limits its time. */
+/** A chat needs the node to itself if it repeats (`confirms`) a late chat, or if a user-written test limits its duration. */
 const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
   chat !== undefined && (chat.confirms !== undefined || step?.isTimed === true);
 
 /** Runs `work` while the request holds its node locks, its order lock and a concurrency slot. */
 async function withNodeLocks<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {
   const unlockNodes = await acquireLocks(session, request, nodeLocks(request, session.cluster, alone));
-  // The slot is acquired last, so that a request that waits for a lock does not occupy one.
+  // `inTurn` marks requests that must arrive in order.
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
+  // The slot is acquired last, so that a request occupies no slot while it waits for a lock.
   const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
   const arrivalTimer = unlockOrder && setTimeout(unlockOrder, SURELY_ARRIVED_MS);
   try {
@@ -124,7 +127,7 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
   session.deferredWork.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
 
-/** Returns a skipped outcome if the request's target is known to be slow, or has used up the time that a run waits for it. */
+/** Returns a skipped outcome if the target is known to be slow, or if the run has already waited too long for the target. */
 export const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
 
@@ -143,7 +146,7 @@ export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
-async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<TimedAttempt> {
+async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<SentRequestWithLateness> {
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
       skipIfInterrupted(session) ??
@@ -155,6 +158,7 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
     if (request.chat !== undefined) session.waitBudget.chatStarted();
     const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, request, traceparent, maxWaitMs);
     if (request.chat !== undefined) session.waitBudget.chatEnded();
+    // The budget replaces the tokens that it reserved with the tokens that were used.
     session.budget.settle(request, outcome);
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     const isFinal = retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted;
@@ -188,7 +192,8 @@ function updateTargetState(session: Session, request: HttpRequest, outcome: Outc
     session.providerGuard.recordNoResponse(request, possibleTargetsOf(request, session.cluster), outcome.class);
   if (!request.chat || !session.context) return undefined;
   const result = chatResultOf(request, outcome, isLate(session, request, sentAt));
-  const served = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
-  if (result) session.providerGuard.record(request, served === undefined ? possibleTargetsOf(request, session.cluster) : [served], result);
+  const servingNode = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
+  if (result)
+    session.providerGuard.record(request, servingNode === undefined ? possibleTargetsOf(request, session.cluster) : [servingNode], result);
   return result;
 }

@@ -4,7 +4,7 @@ import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
-// Sends commands to the stores, MySQL and Redis. A sequence is a probe with several steps, which removes the test data that it writes.
+// Sends commands to the stores, MySQL and Redis.
 
 /** These errors mean that the store is down for every client, not only for this account. */
 const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
@@ -24,18 +24,18 @@ function withSecretsRestored({ redactor }: Session, request: RedisRequest): Redi
   return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
 }
 
-/** Reads MySQL or Redis as one step of a sequence that cleans up after itself. */
+/** Reads MySQL or Redis as one step of a sequence, which is a probe with several steps. */
 export async function readInSequence(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.health.recordStore(request.kind, outcome);
-  // Chats hang while Redis is down, so the guard that decides which chats may be sent is told about it.
+  // Chats hang while Redis is down. The provider guard decides which chats may be sent, so it must know of the outage (`cacheGone`).
   if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
   else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
   return outcome;
 }
 
-/** Reads MySQL or Redis as a probe of its own. The account that can write is reserved for sequences, which remove what they insert. */
+/** Reads MySQL or Redis outside a sequence. The account that can write is refused here, because only sequences clean up their rows. */
 export async function readStore(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind === 'sql' && request.account === 'write') {
     return withheldOutcome('need-missing', 'mysql.writeUrl is used by brackets only, to put rows and take them away');

@@ -22,7 +22,7 @@ async function performHandshake(session: Session, request: TlsRequest, target: s
   const outcomeWithoutSending = skipIfInterrupted(session) ?? session.health.knownFailureOf(target);
   if (outcomeWithoutSending !== undefined) return outcomeWithoutSending;
   const outcome = await safeOutcome(() => session.tls.send(request, session.signal));
-  // A completed handshake is not recorded as a sign of health, because the target may still never respond to a request.
+  // Only a failure updates the target's health. A target that completes a handshake may still never respond to a request.
   if (outcome.kind === 'unanswered') session.health.recordReachability(target, outcome);
   return outcome;
 }

@@ -25,6 +25,7 @@ export function withSecretsInRequest(request: HttpRequest, redactor: Redactor): 
   if (request.step === undefined) return request;
   const { path, headers, body, form, rawBody } = request;
   const restore = (text: string): string => redactor.restore(text);
+  // Line breaks are percent-encoded, because a header must not contain them.
   const restoreInHeader = (text: string): string =>
     replaceRedacted(text, (marker) => restore(marker).replace(/[\r\n]/g, encodeURIComponent));
   return {
@@ -51,6 +52,7 @@ function withoutValue(response: Response, value: string, marker: string): Respon
   if (response.kind === 'redis') return response.keys === undefined ? response : { ...response, keys: response.keys.map(hide) };
   if (response.kind !== 'http') return response;
   const quotedMarker = JSON.stringify(marker);
+  // This matches a JSON string with its quotes, or a bare value such as a number.
   const jsonScalar = /"(?:[^"\\]|\\.)*"|[\w.+-]+/g;
   const isValue = (scalar: string): boolean => scalar === value || scalar === JSON.stringify(value);
   const body = response.body.replace(jsonScalar, (scalar) => (isValue(scalar) ? quotedMarker : scalar));

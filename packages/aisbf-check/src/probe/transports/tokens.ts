@@ -5,7 +5,7 @@ import type { Bearer, FormValue, SqlValue } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
 import type { Redactor } from '../../record/redact.js';
 
-/** A request needs something that the cluster file does not declare. */
+/** A request needs a setting that the cluster file does not declare. */
 export class NeedMissing extends Error {
   override readonly name = 'NeedMissing';
 }
@@ -20,7 +20,7 @@ export function notifySecrets({ slack, teams, webhook, pagerduty, email, github 
 export function secretsOf(cluster: Cluster): readonly Secret[] {
   const { mysql, redis } = cluster;
   const storeUrls = [mysql?.url, mysql?.writeUrl, mysql?.nodesAccount, redis?.url];
-  // A neighbour is another environment, such as staging, that the cluster file lists. A run may probe it with a token of its own.
+  // A neighbour is another environment, such as staging. The cluster file may give a token for probing a neighbour.
   const neighbourTokens = cluster.neighbours.map((neighbour) => neighbour.probe?.identity.token);
   const passwords = (cluster.dashboards ?? []).map((account) => account.password);
   const identityTokens = cluster.identities.map((identity) => identity.token);
@@ -68,7 +68,7 @@ export class Tokens {
     }
   }
 
-  /** Returns the value to bind in an SQL statement. An object refers to a token, and is replaced with it. @throws {NeedMissing} */
+  /** Returns the value to bind in an SQL statement. A value that is an object names a token, and resolves to that token. @throws {NeedMissing} */
   sqlValue(value: SqlValue): string | number | null {
     if (typeof value !== 'object' || value === null) return value;
     const token = 'ephemeral' in value ? this.#ephemeralToken(value.ephemeral) : this.#tokenOf(value.tokenOf);
@@ -91,8 +91,8 @@ export class Tokens {
   }
 
   #ephemeralToken(name: string): Secret {
-    const known = this.#ephemeral.get(name);
-    if (known) return known;
+    const existing = this.#ephemeral.get(name);
+    if (existing) return existing;
     const token = new Secret(`ephemeral ${name}`, randomBytes(32).toString('base64url'));
     this.#ephemeral.set(name, token);
     this.redactor.add(token);

@@ -17,22 +17,25 @@ type Step = BracketRequest['after'][number];
 type StepResponse = BracketResponse['after'][number];
 type ConcurrentReads = NonNullable<BracketResponse['meanwhile']>;
 
-/** Returns the earlier result to compare a read with: that of the same read before the stimuli, or else that at the same index. */
+/**
+ * Returns the result from before the stimuli that `read` is compared with. A read with the same key is preferred. Without such a read,
+ * the reads before and after the stimuli are paired by position.
+ */
 function baselineOf(bracket: BracketRequest, read: ReadRequest, index: number, before: readonly Outcome[]): Outcome | undefined {
-  const same = bracket.before.findIndex((candidate) => candidate.key === read.key);
-  return before[same >= 0 ? same : index];
+  const indexOfSameRead = bracket.before.findIndex((candidate) => candidate.key === read.key);
+  return before[indexOfSameRead >= 0 ? indexOfSameRead : index];
 }
 
 /**
  * Polls a store until the step's condition holds, can no longer hold, or its time is up.
  *
- * @param mayStillChange returns false once nothing more can arrive, which makes the current read the last
+ * @param mayStillChange returns false if the store can no longer change, which ends the polling
  */
-function readUntil(session: Session, step: Step, before: Outcome | undefined, mayStillChange: () => boolean): Promise<StepResponse> {
+function readUntil(session: Session, step: Step, baseline: Outcome | undefined, mayStillChange: () => boolean): Promise<StepResponse> {
   const startMs = session.now();
   return poll(session.signal, async (count) => {
     const outcome = await safeOutcome(() => readInSequence(session, step.read));
-    const state = evaluateCondition(outcome, step.until, before);
+    const state = evaluateCondition(outcome, step.until, baseline);
     const waitedMs = session.now() - startMs;
     const isOver = !mayStillChange() || waitedMs >= step.withinMs || outcome.kind !== 'answered';
     return {
@@ -43,7 +46,7 @@ function readUntil(session: Session, step: Step, before: Outcome | undefined, ma
   });
 }
 
-/** Runs the store reads that a bracket makes after its requests (the stimuli), concurrently. */
+/** Runs the reads after the stimuli, concurrently. */
 export function readAfter(
   session: Session,
   bracket: BracketRequest,
@@ -56,13 +59,17 @@ export function readAfter(
   return Promise.all(steps);
 }
 
-/** Runs the store reads that a bracket makes while its stimuli are in flight. Each is sent a last time after they end. */
-export function readMeanwhile(session: Session, { meanwhile = [] }: BracketRequest, isOver: () => boolean): Promise<ConcurrentReads> {
+/** Runs the reads during the stimuli. A read whose condition is still unmet is polled until the stimuli have ended. */
+export function readMeanwhile(
+  session: Session,
+  { meanwhile = [] }: BracketRequest,
+  haveStimuliEnded: () => boolean,
+): Promise<ConcurrentReads> {
   const fromMs = session.now();
   const steps = meanwhile.map(async (step) => {
-    const endless = { ...step, withinMs: Number.POSITIVE_INFINITY };
+    const stepWithoutTimeLimit = { ...step, withinMs: Number.POSITIVE_INFINITY };
     const noBaseline = undefined;
-    const { outcome, satisfied, waitedMs } = await readUntil(session, endless, noBaseline, () => !isOver());
+    const { outcome, satisfied, waitedMs } = await readUntil(session, stepWithoutTimeLimit, noBaseline, () => !haveStimuliEnded());
     return { outcome, satisfied, atMs: fromMs + waitedMs };
   });
   return Promise.all(steps);

@@ -22,7 +22,8 @@ interface BracketState {
   /** The reads that run while the stimuli are in flight. */
   meanwhile?: Promise<BracketResponse['meanwhile']>;
   /** Set if the bracket was skipped or failed before its stimuli were sent. */
-  ended?: Outcome;
+  earlyOutcome?: Outcome;
+  /** Set after the stimuli, if the bracket did not end early. */
   result?: Outcome;
 }
 
@@ -42,36 +43,37 @@ export async function runBrackets(session: Session, brackets: readonly BracketRe
     unlock();
     for (const state of states) {
       const aborted: Outcome = { kind: 'unanswered', class: 'observer', message: 'the test sequence was aborted' };
-      session.observe(state.bracket, state.result ?? state.ended ?? aborted, fromMs);
+      session.observe(state.bracket, state.result ?? state.earlyOutcome ?? aborted, fromMs);
     }
   }
 }
 
-const stillRunning = (states: readonly BracketState[]): readonly BracketState[] => states.filter((state) => !state.ended);
+const stillRunning = (states: readonly BracketState[]): readonly BracketState[] => states.filter((state) => !state.earlyOutcome);
 
 /** Ends a bracket that cannot be sent, before it writes anything. A stimulus that could harm a provider is also recorded as skipped. */
 function skipIfForbidden(session: Session, state: BracketState): void {
   const { bracket } = state;
   const unsent = bracket.stimuli.filter((stimulus) => mustSend(session, stimulus, [bracket]));
   const shortfall = session.budget.shortfallFor(unsent);
-  const ended =
+  const earlyOutcome =
     skipIfEffectForbidden(bracket, session.cluster.allow) ??
     (shortfall === undefined ? skipIfRedisIsDown(session, bracket) : withheldOutcome('budget', shortfall));
-  if (ended) {
-    state.ended = ended;
+  if (earlyOutcome) {
+    state.earlyOutcome = earlyOutcome;
     return;
   }
   for (const stimulus of unsent) {
     const skipped = skipIfHarmful(session, stimulus);
     if (!skipped) continue;
-    state.ended ??= skipped;
+    state.earlyOutcome ??= skipped;
     session.observe(stimulus, skipped, session.now());
   }
 }
 
-/** Skips a bracket whose effect only Redis could show while Redis is unreachable, so that it spends nothing. */
-function skipIfRedisIsDown({ providerGuard: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
-  return after.length > 0 && after.every(({ read }) => read.kind === 'redis') ? cacheGone : undefined;
+/** If Redis is down and the bracket's results would all come from Redis, returns the Redis error. The bracket then spends nothing. */
+function skipIfRedisIsDown({ providerGuard: { cacheGone: redisFailure } }: Session, { after }: BracketRequest): Outcome | undefined {
+  const readsOnlyRedis = after.length > 0 && after.every(({ read }) => read.kind === 'redis');
+  return readsOnlyRedis ? redisFailure : undefined;
 }
 
 function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly BracketRequest[]): boolean {
@@ -81,14 +83,14 @@ function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly Br
 
 async function runSteps(session: Session, states: readonly BracketState[]): Promise<void> {
   const interruption = skipIfInterrupted(session);
-  for (const state of stillRunning(states)) if (interruption) state.ended = interruption;
+  for (const state of stillRunning(states)) if (interruption) state.earlyOutcome = interruption;
   const started = stillRunning(states);
   try {
     await Promise.all(started.map((state) => prepare(session, state)));
-    let isOver = false;
-    for (const state of stillRunning(states)) state.meanwhile = readMeanwhile(session, state.bracket, () => isOver);
+    let haveStimuliEnded = false;
+    for (const state of stillRunning(states)) state.meanwhile = readMeanwhile(session, state.bracket, () => haveStimuliEnded);
     const sent = await sendStimuli(session, stillRunning(states)).finally(() => {
-      isOver = true;
+      haveStimuliEnded = true;
     });
     await Promise.all(stillRunning(states).map((state) => readResults(session, state, sent)));
   } finally {
@@ -100,23 +102,24 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
   for (const statement of state.bracket.setup) {
     const outcome = await state.teardown.write(statement, () => safeOutcome(() => runStatement(session, statement)));
     if (outcome.kind === 'answered') continue;
-    state.ended = outcome;
+    state.earlyOutcome = outcome;
     return;
   }
   state.before = await Promise.all(state.bracket.before.map((read) => safeOutcome(() => readInSequence(session, read))));
   // Without a baseline the later reads would prove nothing, so the stimuli are not sent.
-  const missing = state.before.find((outcome) => outcome.kind !== 'answered');
-  if (missing) state.ended = missing;
+  const failedRead = state.before.find((outcome) => outcome.kind !== 'answered');
+  if (failedRead) state.earlyOutcome = failedRead;
 }
 
+/** Sends each stimulus once, and returns the observations by the key of their request (`question`). */
 async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
   const brackets = states.map((state) => state.bracket);
   const heldLockKeys = new Set(tokenLocks(brackets).map((lock) => lock.key));
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
     [...stimuli.values()].map((stimulus) => {
-      const known = session.seen.get(stimulus.key);
-      if (known && !mustSend(session, stimulus, brackets)) return known;
+      const earlierObservation = session.seen.get(stimulus.key);
+      if (earlierObservation && !mustSend(session, stimulus, brackets)) return earlierObservation;
       return sendHttp(session, stimulus, heldLockKeys.has(bearerKey(stimulus)));
     }),
   );
@@ -126,9 +129,9 @@ async function sendStimuli(session: Session, states: readonly BracketState[]): P
 async function readResults(session: Session, state: BracketState, sent: ReadonlyMap<string, Observation>): Promise<void> {
   const { bracket, before, problems } = state;
   const outcomes = bracket.stimuli.map((stimulus) => sent.get(stimulus.key)?.outcome);
-  const unsent = outcomes.find((outcome) => outcome?.kind === 'withheld');
-  if (unsent && outcomes.every((outcome) => outcome?.kind === 'withheld')) {
-    state.result = unsent;
+  const firstSkipped = outcomes.find((outcome) => outcome?.kind === 'withheld');
+  if (firstSkipped && outcomes.every((outcome) => outcome?.kind === 'withheld')) {
+    state.result = firstSkipped;
     return;
   }
   // If no stimulus got a response, nothing more will reach the store, so one read is enough.
@@ -142,7 +145,7 @@ async function readResults(session: Session, state: BracketState, sent: Readonly
   };
 }
 
-/** Adds the rows that a teardown statement deleted to the bracket's result. */
+/** Adds the number of rows that a teardown statement deleted to the bracket's result. */
 function noteRemoved(state: BracketState, rows: number | undefined): void {
   const { result } = state;
   if (rows === undefined || result?.kind !== 'answered' || result.answer.kind !== 'bracket') return;

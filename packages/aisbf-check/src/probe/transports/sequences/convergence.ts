@@ -13,9 +13,9 @@ import { readInSequence, runStatement } from '../send-store.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
 /**
- * Runs a convergence probe, which measures how changes spread through the cluster. After the setup it makes each change, and then watchers
- * poll until they see it. There is one watcher for each node, and a watcher without a node polls the database. The teardown always runs,
- * even after an interruption.
+ * Runs a convergence probe, which measures how changes spread through the cluster. After the setup, the probe makes its changes one by
+ * one. After each change, watchers poll the nodes or the database until the change is visible. The teardown runs even after an
+ * interruption.
  */
 export async function runConvergence(session: Session, request: ConvergenceRequest): Promise<void> {
   const fromMs = session.now();
@@ -27,9 +27,9 @@ export async function runConvergence(session: Session, request: ConvergenceReque
   const problems: string[] = [];
   const changes: ChangeResult[] = [];
   const teardown = new Teardown(session, request);
-  const failed = await runUntilFailure(request.setup, (step) => sendStep(session, step));
+  const setupFailure = await runUntilFailure(request.setup, (step) => sendStep(session, step));
   try {
-    if (failed === undefined) await changeAll(session, request, teardown, changes);
+    if (setupFailure === undefined) await changeAll(session, request, teardown, changes);
   } finally {
     if (changes.some(({ made: writeOutcome }) => mayHaveArrived(writeOutcome))) {
       const send = (step: Step) =>
@@ -37,7 +37,7 @@ export async function runConvergence(session: Session, request: ConvergenceReque
       problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
       await sendAfterwards(session, request);
     }
-    session.observe(request, failed ?? { kind: 'answered', answer: { kind: 'convergence', changes, problems } }, fromMs);
+    session.observe(request, setupFailure ?? { kind: 'answered', answer: { kind: 'convergence', changes, problems } }, fromMs);
   }
 }
 
@@ -46,8 +46,8 @@ type ChangeResult = ConvergenceResponse['changes'][number];
 /** Skips the probe before it writes anything, unless the budget covers at least one poll of each watcher. */
 function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Outcome | undefined {
   const watchers = changes.flatMap((change) => change.watchers);
-  const sent = watchers.flatMap(({ first: preparation = [], ask: pollRequest }) => [...preparation, pollRequest]);
-  const httpRequests = sent.filter((step) => step.kind === 'http');
+  const steps = watchers.flatMap(({ first: preparation = [], ask: pollRequest }) => [...preparation, pollRequest]);
+  const httpRequests = steps.filter((step) => step.kind === 'http');
   const shortfall = session.budget.shortfallFor(httpRequests);
   return shortfall === undefined ? undefined : withheldOutcome('budget', shortfall);
 }
@@ -67,22 +67,22 @@ async function sendStep(session: Session, step: Step): Promise<Outcome> {
   return session.observe(step, outcome, fromMs, sent).outcome;
 }
 
-/** A statement that matched no row and a rejected form changed nothing, so there is nothing to poll for. */
+/** Whether a write changed something. A rejected request changes nothing, and neither does a statement that matched no row. */
 function tookEffect(outcome: Outcome): boolean {
   const matchedNoRow = outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
   return succeeded(outcome) && !matchedNoRow;
 }
 
 /**
- * Makes the changes one by one, and watches each spread.
+ * Makes the changes one by one, and watches how each change spreads.
  *
- * @param done receives each change as it ends, so that the caller keeps the earlier ones if this function throws
+ * @param results receives the result of each change at once, so that the caller keeps the earlier results if this function throws
  */
 async function changeAll(
   session: Session,
   { changes }: ConvergenceRequest,
   teardown: Teardown<ConvergenceRequest>,
-  done: ChangeResult[],
+  results: ChangeResult[],
 ): Promise<void> {
   const excludedNodes = new Set(session.cluster.nodes.map(({ id }) => id).filter((id) => session.health.isAlwaysSlow(id)));
   for (const change of changes) {
@@ -91,7 +91,7 @@ async function changeAll(
     session.uninterruptible.add(write.key);
     const writeOutcome = await teardown.write(write, () => sendStep(session, write));
     const watched = tookEffect(writeOutcome) ? await watchAll(session, change, excludedNodes) : [];
-    done.push({ name: change.name, made: writeOutcome, watched });
+    results.push({ name: change.name, made: writeOutcome, watched });
     // A node that never showed this change is not polled for the later ones.
     for (const { node, shown } of watched) if (shown === undefined && node !== undefined) excludedNodes.add(node);
     if (!tookEffect(writeOutcome) || session.signal.aborted) return;
@@ -104,24 +104,25 @@ function watchAll(session: Session, { watchers, withinMs }: Change, excludedNode
   return Promise.all(remaining.map((watcher) => watch(session, watcher, changedMs, withinMs)));
 }
 
-/** Polls one node or the database until it shows the change or the time is up. Only the last poll is recorded. */
+/** Polls one node, or the database if the watcher has no node, until the change is visible or the time is up. Records only the last poll. */
 async function watch(session: Session, watcher: Watcher, changedMs: number, withinMs: number): Promise<Watched> {
   const { node, first: preparation = [], ask: request, until: newState, meanwhile: oldState } = watcher;
   const last = await poll(session.signal, async (count) => {
     for (const step of preparation) await sendStep(session, step);
     const attempt = await sendPoll(session, request);
-    const cameMs = session.now() - changedMs;
+    const receivedMs = session.now() - changedMs;
     const sentMs = attempt.fromMs - changedMs;
     const isShown = meetsResponseCondition(request, attempt.outcome, newState);
     return {
-      result: { attempt, count, sentMs, cameMs, isShown },
+      result: { attempt, count, sentMs, receivedMs, isShown },
       // Polling continues only while there is time and the response still shows the old state.
       isFinal: isShown || sentMs >= withinMs || !meetsResponseCondition(request, attempt.outcome, oldState),
-      pauseMs: Math.min(pauseMsAfterPolls(count), Math.max(1, withinMs - cameMs)),
+      pauseMs: Math.min(pauseMsAfterPolls(count), Math.max(1, withinMs - receivedMs)),
     };
   });
   session.observe(request, last.attempt.outcome, last.attempt.fromMs, last.attempt.sent);
-  const shown = last.isShown ? { askedMs: last.sentMs, cameMs: last.cameMs } : undefined;
+  // In the stored format, `asked` is the number of polls, and `shown` has the times of the poll that first showed the change.
+  const shown = last.isShown ? { askedMs: last.sentMs, cameMs: last.receivedMs } : undefined;
   return { ...omitUndefined({ node }), asked: last.count, lastMs: last.sentMs, ...omitUndefined({ shown }) };
 }
 
@@ -132,11 +133,12 @@ async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
   return { outcome: skipIfInterrupted(session) ?? (await safeOutcome(() => readInSequence(session, step))), fromMs, sent: { attempt: 1 } };
 }
 
-/** Detects a removal that succeeded by its response, while the database kept showing the row for the whole declared time. */
-function whyStillStored({ changes, teardown }: ConvergenceRequest, done: readonly ChangeResult[]): string | undefined {
-  const removal = changes.find(({ make }) => teardown.some(({ key }) => key === make.key));
+/** Returns a message if a node confirmed the removal of a row, but the database still held the row when the time was up. */
+function whyStillStored({ changes, teardown }: ConvergenceRequest, results: readonly ChangeResult[]): string | undefined {
+  // A change is the removal if its request is also a step of the teardown.
+  const removal = changes.find(({ make: write }) => teardown.some(({ key }) => key === write.key));
   if (removal === undefined) return undefined;
-  const removalResult = done.find(({ name }) => name === removal.name);
+  const removalResult = results.find(({ name }) => name === removal.name);
   const databaseWatch = removalResult?.watched.find(({ node }) => node === undefined);
   if (databaseWatch === undefined) return undefined;
   const isStillStored = databaseWatch.shown === undefined && databaseWatch.lastMs >= removal.withinMs;

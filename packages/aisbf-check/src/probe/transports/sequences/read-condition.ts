@@ -24,15 +24,19 @@ function exists(outcome: Outcome): boolean {
   return (response.keys ?? []).length > 0;
 }
 
-/** Evaluates a read of MySQL or Redis against its condition. @param before the same read before the requests under test, if there was one */
-export function evaluateCondition(outcome: Outcome, until: Until, before: Outcome | undefined): ConditionState {
+/**
+ * Evaluates a read of MySQL or Redis against its condition.
+ *
+ * @param before the result of the same read before the requests under test; only a condition on a counter needs it
+ */
+export function evaluateCondition(outcome: Outcome, condition: Until, before: Outcome | undefined): ConditionState {
   // With `once`, any response is enough.
-  if (until.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
-  if (until.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';
-  // The remaining kind of condition expects a counter to rise by exactly `until.by`.
-  const baseline = columnOf(before, until.column);
-  const current = columnOf(outcome, until.column);
+  if (condition.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
+  if (condition.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';
+  // The remaining kind of condition expects a counter to rise by exactly `condition.by`.
+  const baseline = columnOf(before, condition.column);
+  const current = columnOf(outcome, condition.column);
   if (baseline === undefined || current === undefined) return 'not-yet';
-  if (current - baseline === until.by) return 'satisfied';
-  return current - baseline > until.by ? 'never' : 'not-yet';
+  if (current - baseline === condition.by) return 'satisfied';
+  return current - baseline > condition.by ? 'never' : 'not-yet';
 }

@@ -8,11 +8,11 @@ import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
 import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
-// A spec is a test that the user wrote. This file sends those of its steps that change the cluster or clean up afterwards.
+// A spec is a test that the user wrote. This file sends the steps of a spec that change the cluster or clean up afterwards.
 
 type Cleanup = NonNullable<StepOptions['cleanup']>;
 
-/** Returns true for a step of a spec that changes the cluster or cleans up after one. */
+/** Returns true if the request is a step of a spec that changes the cluster or cleans up. Chats do not count. */
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
@@ -32,11 +32,12 @@ async function sendCleanup(session: Session, request: HttpRequest, cleanup: Clea
   session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });
 }
 
-/** Sends and records a writing step of a spec. An interruption does not abort it, because the node could store the write after its cleanup. */
+/** Sends and records a write or a cleanup step of a spec. */
 export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {
   const { cleanup, writes = [] } = request.step ?? {};
-  if (cleanup !== undefined && skipIfEffectForbidden(request, session.cluster.allow) === undefined)
-    return sendCleanup(session, request, cleanup);
+  const isAllowedCleanup = cleanup !== undefined && skipIfEffectForbidden(request, session.cluster.allow) === undefined;
+  if (isAllowedCleanup) return sendCleanup(session, request, cleanup);
+  // An interruption must not abort a write, because the node could still store the data after the cleanup.
   session.uninterruptible.add(request.key);
   await session.specWrites.write(writes, async () => (await sendHttp(session, request)).outcome);
 }

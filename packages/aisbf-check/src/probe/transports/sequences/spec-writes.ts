@@ -2,6 +2,7 @@ import type { Outcome } from '../../../model/observation.js';
 import type { TestData, TestDataEvent } from '../../../model/test-data.js';
 import { mayHaveWritten } from './teardown.js';
 
+/** Identifies test data by its description (`what`) and by the command that removes it (`removal`). */
 const keyOf = ({ what, removal }: TestData): string => `${what}\n${removal}`;
 
 /** Tracks the test data that user-written tests (specs) have written and not yet cleaned up, so that the run can print what stays behind. */
@@ -15,15 +16,15 @@ export class SpecWrites {
     return this.#written.size > 0 || this.#writesInFlight > 0;
   }
 
-  /** Sends a write. The test data is reported first, because the process may be killed while it waits for the response. */
+  /** Sends a write. The data is reported as written beforehand, because this process may be killed while it waits for the response. */
   async write(data: readonly TestData[], send: () => Promise<Outcome>): Promise<void> {
     for (const item of data) this.report({ ...item, state: 'written' });
     this.#writesInFlight++;
     const outcome = await send();
     this.#writesInFlight--;
-    // A dashboard confirms a form with a redirect.
+    // AISBF's dashboard responds to an accepted form with a redirect.
     const isRedirect = outcome.kind === 'answered' && outcome.answer.kind === 'http' && [302, 303].includes(outcome.answer.status);
-    // If the write surely failed, the report above is withdrawn, unless an earlier write has created the same data.
+    // If the write surely failed, the data is reported as removed. Data that an earlier write created stays reported as written.
     for (const item of data) {
       if (isRedirect || mayHaveWritten(outcome)) this.#written.set(keyOf(item), item);
       else if (!this.#written.has(keyOf(item))) this.report({ ...item, state: 'removed' });
@@ -31,8 +32,8 @@ export class SpecWrites {
   }
 
   /**
-   * Notes that a cleanup step has ended. The data is first reported as removed, which closes its entry. After a failure it is then reported
-   * as left behind, with the new details.
+   * Notes that a cleanup step has ended. The data is always reported as removed, which cancels its report as written. If the step failed,
+   * a second report says that the data is left behind.
    *
    * @param failure why the step failed, and the request to repeat by hand; it is undefined if the step succeeded
    */

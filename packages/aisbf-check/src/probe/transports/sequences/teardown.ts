@@ -5,8 +5,8 @@ import type { BracketRequest, ConvergenceRequest, SqlRequest, SqlValue, Step } f
 import type { TestData } from '../../../model/test-data.js';
 import type { Session } from '../../session.js';
 
-/** Errors that prove that a request had no effect. `store-refused` is not one: it includes a connection that broke after the statement. */
-const WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
+/** These errors prove that a request had no effect. `store-refused` is absent, because a connection may also break after the statement. */
+const ERRORS_WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
   'refused',
   'connect-timeout',
   'dns',
@@ -24,12 +24,12 @@ const WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
   'store-error',
 ]);
 
-/** After these errors a new connection may well succeed, and trying costs no time-out. */
+/** These errors mean that the connection was lost. A retry on a new connection is quick, and may succeed. */
 export const CONNECTION_LOST: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['reset', 'store-refused']);
 
 /** Whether the request may have reached its target, even if no response came. */
 export const mayHaveArrived = (outcome: Outcome): boolean =>
-  outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !WITHOUT_EFFECT.has(outcome.class));
+  outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !ERRORS_WITHOUT_EFFECT.has(outcome.class));
 
 export const succeeded = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && (outcome.answer.kind !== 'http' || (outcome.answer.status >= 200 && outcome.answer.status < 300));
@@ -38,7 +38,7 @@ export const succeeded = (outcome: Outcome): boolean =>
 export function mayHaveWritten(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return mayHaveArrived(outcome);
   const { answer } = outcome;
-  // A node can fail after it has stored the row, and so can a proxy in front of it.
+  // A 5xx status does not rule out a write: a node, or a proxy in front of the node, can fail after the row was stored.
   if (answer.kind === 'http') return succeeded(outcome) || answer.status >= 500;
   return answer.kind === 'sql' && answer.affected !== 0;
 }
@@ -52,13 +52,14 @@ export function describeFailure(outcome: Outcome): string {
 }
 
 function sqlLiteral(value: SqlValue): string {
+  // Quotes and backslashes are escaped by doubling them.
   if (typeof value === 'string') return `'${value.replace(/['\\]/g, '$&$&')}'`;
   if (value === null) return 'NULL';
   // Any other value is a token, which no output may show.
   return typeof value === 'number' ? String(value) : "'TOKEN'";
 }
 
-/** The statement with its values filled in. It is only printed, so the MySQL driver need not be loaded for it. */
+/** Returns the statement with its values filled in. The result is only printed, so simple escaping without the MySQL driver is enough. */
 function printableSql({ sql, params }: SqlRequest): string {
   const literals = params.map(sqlLiteral);
   return `${sql.replaceAll('?', () => literals.shift() ?? '?')};`;
@@ -83,7 +84,7 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     readonly session: Session,
     readonly request: Request,
   ) {
-    // A bracket without a setup writes through its HTTP requests, which this class does not see.
+    // A bracket without a setup writes through its HTTP requests. This class does not see those requests, so it assumes that data exists.
     this.#isDirty = request.kind === 'bracket' && request.setup.length === 0;
   }
 
@@ -92,8 +93,9 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     if (!isDelete(step)) this.#reportAll('written');
     const outcome = await send();
     if (!isDelete(step) && mayHaveWritten(outcome)) this.#isDirty = true;
-    const isWholeTeardown = this.request.teardown.every(({ key }) => key === step.key);
-    if (succeeded(outcome) && isWholeTeardown) this.#isDirty = false;
+    // A probe may send its only teardown step early, as one of its changes. If that step succeeds, no data is left.
+    const isOnlyTeardownStep = this.request.teardown.every(({ key }) => key === step.key);
+    if (succeeded(outcome) && isOnlyTeardownStep) this.#isDirty = false;
     if (!this.#isDirty) this.#reportAll('removed');
     return outcome;
   }
@@ -102,22 +104,23 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
    * Sends the steps of the teardown.
    *
    * @param send sends one step, and must work after an interruption too
-   * @param knownFailure why the data stays even if the steps succeed
-   * @returns a message for each step that left something
+   * @param knownFailure set if the caller already knows that the data stays behind, even if the steps succeed
+   * @returns a message for each step that left data behind
    */
   async run(send: (step: Request['teardown'][number]) => Promise<Outcome>, knownFailure?: string): Promise<readonly string[]> {
     const problems: string[] = [];
     for (const step of this.request.teardown) {
       const first = await send(step);
       const outcome = first.kind === 'unanswered' && CONNECTION_LOST.has(first.class) ? await send(step) : first;
-      const why = this.#isDirty && !succeeded(outcome) ? describeFailure(outcome) : knownFailure;
+      const whyLeft = this.#isDirty && !succeeded(outcome) ? describeFailure(outcome) : knownFailure;
       const data = this.#dataOf(step);
-      this.session.trackTestData(why === undefined ? { ...data, state: 'removed' } : { ...data, state: 'left', why });
-      if (why !== undefined) problems.push(`Failed to clean up ${data.what} (${step.key}): ${why}.`);
+      this.session.trackTestData(whyLeft === undefined ? { ...data, state: 'removed' } : { ...data, state: 'left', why: whyLeft });
+      if (whyLeft !== undefined) problems.push(`Failed to clean up ${data.what} (${step.key}): ${whyLeft}.`);
     }
     return problems;
   }
 
+  /** Describes the data that a teardown step removes. A probe may name an SQL statement (`manualTeardown`) for removing it by hand. */
   #dataOf(step: Step): TestData {
     const manual = this.request.kind === 'convergence' ? this.request.manualTeardown : undefined;
     return testDataRemovedBy(manual ?? step, this.session.cluster.name);

@@ -12,7 +12,7 @@ function groupOf(key: string): string {
 export interface CountedKeys {
   /** The number of keys for each prefix or group. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The number of keys that were left out of `counts`, because they have no listed prefix and do not match the `wanted` pattern. */
+  /** The number of keys that `counts` omits, because they match neither a listed prefix nor the pattern `wanted`. */
   readonly others: number;
 }
 
@@ -22,19 +22,19 @@ export interface CountedKeys {
  * @param wanted if given, a key without a listed prefix is grouped only if it matches this pattern
  */
 export function countByPrefix(keys: Iterable<string>, prefixes: readonly string[], wanted?: RegExp): CountedKeys {
-  let others = 0;
+  let omittedCount = 0;
   const longestFirst = [...prefixes].sort((a, b) => b.length - a.length);
   const counts = new Map(prefixes.map((prefix) => [prefix, 0]));
   for (const key of keys) {
-    const listed = longestFirst.find((prefix) => key.startsWith(prefix));
-    if (listed === undefined && wanted?.test(key) === false) {
-      others += 1;
+    const listedPrefix = longestFirst.find((prefix) => key.startsWith(prefix));
+    if (listedPrefix === undefined && wanted?.test(key) === false) {
+      omittedCount += 1;
       continue;
     }
-    const group = listed ?? groupOf(key);
+    const group = listedPrefix ?? groupOf(key);
     const hasRoom = counts.size < prefixes.length + MAX_GROUPS;
     const name = counts.has(group) || hasRoom ? group : OVERFLOW_GROUP;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  return { counts: Object.fromEntries(counts), others };
+  return { counts: Object.fromEntries(counts), others: omittedCount };
 }

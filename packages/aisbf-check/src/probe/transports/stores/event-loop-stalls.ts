@@ -3,8 +3,8 @@ import { performance } from 'node:perf_hooks';
 const TICK_MS = 10;
 
 /**
- * Measures the longest stall of this process's event loop, whether from its own work or from a lack of CPU. The histogram of `perf_hooks`
- * cannot be used, because it misses the first interval after a reset, which is the one that matters here.
+ * Measures the longest stall of this process's event loop, caused by its own work or by a lack of CPU. The histogram of `perf_hooks`
+ * cannot be used: it misses a stall right after a reset, and callers measure exactly that period.
  */
 export class EventLoopStalls {
   readonly #timer: NodeJS.Timeout;

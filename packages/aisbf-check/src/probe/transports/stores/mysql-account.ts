@@ -12,17 +12,20 @@ import { withStoreTimeout } from './with-timeout.js';
 const MAX_CONNECTIONS = 3;
 const MYSQL_PORT = 3306;
 const ACCESS_DENIED = 1045;
-/** ProxySQL's error number after a `SET` that it does not track. It then pins the connection to the primary, and refuses reads for replicas. */
+/**
+ * ProxySQL pins a connection to the primary after a `SET` that ProxySQL does not track, such as our lock time-out. A read that belongs
+ * on a replica then fails with this error number.
+ */
 const LOCKED_TO_HOSTGROUP = 9006;
 
 /** A connection that was idle for longer is pinged before use, because servers and proxies close idle connections. */
 const SURELY_OPEN_MS = 250;
-/** The server fails a statement that waits longer for a lock. An application would appear to hang by then. */
+/** The server fails a statement that waits longer than this for a lock. */
 const LOCK_WAIT_S = 2;
 /** Our own timer runs this much longer than the driver's, so that the driver's error comes first. */
 const TIMER_GRACE_MS = 500;
 
-interface Idle {
+interface IdleConnection {
   readonly connection: Connection;
   readonly sinceMs: number;
 }
@@ -38,14 +41,14 @@ const hasErrorNumber = (error: unknown, number: number): boolean => error instan
 
 /** A small connection pool for one MySQL account. Connections are opened on demand. */
 export class MysqlAccount {
-  #idle: readonly Idle[] = [];
+  #idle: readonly IdleConnection[] = [];
   readonly #slots = new Semaphore(MAX_CONNECTIONS);
   /** Whether new connections set a lock time-out. ProxySQL may not tolerate that. */
-  #limitsLockWaits = true;
+  #setsLockTimeout = true;
 
   /**
    * @param readOnly true makes the server reject writes on these connections
-   * @param reach remembers whether the server could be reached, so that later statements can fail at once
+   * @param reachability remembers whether the server could be reached, so that later statements can fail at once
    * @param lockedTables the tables that are known to be locked
    * @param tls the TLS settings; without them the connection is unencrypted
    */
@@ -53,7 +56,7 @@ export class MysqlAccount {
     readonly url: Secret,
     readonly readOnly: boolean,
     readonly timeoutMs: number,
-    readonly reach: StoreReachability,
+    readonly reachability: StoreReachability,
     readonly lockedTables: LockedTables,
     readonly tls?: Tls,
   ) {}
@@ -61,36 +64,36 @@ export class MysqlAccount {
   /**
    * Runs one statement. A connection on which anything failed is not reused.
    *
-   * @param fresh true uses a new connection, and runs the statement even if its tables were locked before
+   * @param useNewConnection true also runs the statement if its tables are known to be locked
    * @throws the driver's error, StoreTimeout or StoreLocked
    */
-  async query(sql: string, values: readonly (string | number | null)[], fresh = false): Promise<StatementResult> {
-    // ProxySQL did not run a statement that it refused, so a retry is safe. Each retry drops one pinned connection, and new connections
-    // omit the `SET` that pinned it.
+  async query(sql: string, values: readonly (string | number | null)[], useNewConnection = false): Promise<StatementResult> {
+    // A retry is safe, because ProxySQL did not run the refused statement. Each failure closes one pinned connection of the pool.
+    // New connections set no lock time-out, so ProxySQL does not pin them.
     for (let tries = 0; ; tries += 1) {
       try {
-        return await this.#send(sql, values, fresh);
+        return await this.#send(sql, values, useNewConnection);
       } catch (error) {
         if (!hasErrorNumber(error, LOCKED_TO_HOSTGROUP) || tries > MAX_CONNECTIONS) throw error;
-        this.#limitsLockWaits = false;
+        this.#setsLockTimeout = false;
       }
     }
   }
 
-  async #send(sql: string, values: readonly (string | number | null)[], fresh: boolean): Promise<StatementResult> {
+  async #send(sql: string, values: readonly (string | number | null)[], useNewConnection: boolean): Promise<StatementResult> {
     const releaseSlot: Release = await this.#slots.acquire();
     try {
-      this.reach.check();
-      if (!fresh) this.lockedTables.check(sql);
-      const reused = fresh ? undefined : await this.#takeIdle();
+      this.reachability.check();
+      if (!useNewConnection) this.lockedTables.check(sql);
+      const reused = useNewConnection ? undefined : await this.#takeIdle();
       const openMs = performance.now();
       const connection = reused ?? (await this.#open());
       try {
         const fromMs = performance.now();
-        const sent = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
-        const [result] = await withStoreTimeout(this.timeoutMs + TIMER_GRACE_MS, sent, 'the statement', () => connection.destroy());
+        const pendingQuery = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
+        const [result] = await withStoreTimeout(this.timeoutMs + TIMER_GRACE_MS, pendingQuery, 'the statement', () => connection.destroy());
         const endedMs = performance.now();
-        if (fresh) connection.destroy();
+        if (useNewConnection) connection.destroy();
         else this.#idle = [...this.#idle, { connection, sinceMs: endedMs }];
         const connectTime = reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {};
         return { result, tookMs: Math.round(endedMs - fromMs), ...connectTime };
@@ -135,11 +138,11 @@ export class MysqlAccount {
   async #open(): Promise<Connection> {
     try {
       const connection = await this.#connect();
-      this.reach.reached();
+      this.reachability.reached();
       return connection;
     } catch (error) {
-      this.reach.failed(error);
-      throw (await this.#wantsTls(error)) ? new TlsMismatch('the server takes this account over TLS only', error) : error;
+      this.reachability.failed(error);
+      throw (await this.#canLogInWithTls(error)) ? new TlsMismatch('the server takes this account over TLS only', error) : error;
     }
   }
 
@@ -147,7 +150,7 @@ export class MysqlAccount {
    * Tests whether an account that was rejected without TLS can log in with it. The server gives the same error for a wrong password as for
    * an account or server that requires TLS.
    */
-  async #wantsTls(error: unknown): Promise<boolean> {
+  async #canLogInWithTls(error: unknown): Promise<boolean> {
     if (this.tls !== undefined || !hasErrorNumber(error, ACCESS_DENIED)) return false;
     try {
       (await this.#createConnection({ ssl: { rejectUnauthorized: false } })).destroy();
@@ -168,8 +171,8 @@ export class MysqlAccount {
     });
     const lockWaits = `, lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}`;
     // A server may default to no autocommit. Nodes would then not see our test rows, and reads would use an old snapshot.
-    const setUp = connection.query(`SET SESSION autocommit = 1${this.#limitsLockWaits ? lockWaits : ''}`);
-    // If a proxy rejects this, the time-out of each statement still applies.
+    const setUp = connection.query(`SET SESSION autocommit = 1${this.#setsLockTimeout ? lockWaits : ''}`);
+    // A proxy may reject the `SET`. That error is ignored, because each statement also has a time-out in this process.
     await withStoreTimeout(this.timeoutMs, setUp, 'the session set-up').catch((error: unknown) => {
       if (classifyStoreError(error) === 'store-timeout') throw error;
     });
@@ -187,7 +190,7 @@ export class MysqlAccount {
       supportBigNumbers: true,
       multipleStatements: false,
       enableKeepAlive: false,
-      // MySQL 8 needs this for a first login without TLS. An attacker on the path could read all other traffic anyway.
+      // MySQL 8 needs this for a first login without TLS. An attacker could swap the key, but could read the unencrypted traffic anyway.
       allowPublicKeyRetrieval: true,
       ...overrides,
     });

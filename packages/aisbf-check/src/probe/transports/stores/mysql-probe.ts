@@ -63,8 +63,8 @@ export class MysqlProbe {
   }
 
   #account(name: AccountName): MysqlAccount {
-    const known = this.#accounts.get(name);
-    if (known) return known;
+    const existing = this.#accounts.get(name);
+    if (existing) return existing;
     const { mysql, limits } = this.cluster;
     const urls = { read: mysql?.url, write: mysql?.writeUrl, nodes: mysql?.nodesAccount };
     const url = urls[name];

@@ -21,7 +21,7 @@ const MAX_KEY_NAMES = 1000;
 const REDIS_PORT = 6379;
 /** A scan takes many round trips, so it gets this multiple of the time-out of one command. */
 const SCAN_TIMEOUT_FACTOR = 4;
-/** The time-out of ioredis gets this long to fire before our own does. */
+/** Our own connection timer runs this much longer than the timer of ioredis, so that the error of ioredis comes first. */
 const CONNECT_GRACE_MS = 500;
 
 /** An operation that only reads, and uses the shared connection. */
@@ -53,7 +53,10 @@ export class RedisProbe {
     if (!url) throw new NeedMissing('redis is not declared');
     try {
       this.#reachability.check();
-      if (op.name === 'watch') return answered(await this.#startWatch(url, op.canariesUnder ?? []));
+      if (op.name === 'watch') {
+        const canaryPrefixes = op.canariesUnder ?? [];
+        return answered(await this.#startWatch(url, canaryPrefixes));
+      }
       if (op.name === 'watched')
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.report(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
@@ -125,14 +128,14 @@ export class RedisProbe {
     const scanning = scanKeys(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
     const { keys, truncated } = await withStoreTimeout(SCAN_TIMEOUT_FACTOR * storeTimeoutMs, scanning, 'the sweep over the keys');
     if (op.name === 'count-by-prefix') {
-      const like = op.like === undefined ? undefined : new RegExp(op.like);
-      return { ...countByPrefix(keys, op.prefixes, like), truncated };
+      const groupPattern = op.like === undefined ? undefined : new RegExp(op.like);
+      return { ...countByPrefix(keys, op.prefixes, groupPattern), truncated };
     }
     const names = [...keys].sort();
     return { keys: names.slice(0, MAX_KEY_NAMES), truncated: truncated || names.length > MAX_KEY_NAMES };
   }
 
-  /** Returns a clearer error if the failure came from only one side using TLS. The server is tested for that once. */
+  /** Returns a clearer error if the connection failed because only one side uses TLS. The server is tested only once in a run. */
   async #detectTlsMismatch(url: Secret, thrown: unknown): Promise<Error | undefined> {
     const address = addressOf(url.reveal(), REDIS_PORT);
     const { storeTimeoutMs } = this.cluster.limits;
@@ -173,11 +176,11 @@ export class RedisProbe {
       // A Redis that hangs does not close its side, and ioredis would wait two seconds for that.
       disconnectTimeout: 100,
       enableReadyCheck: false,
-      // Sending neither HELLO nor CLIENT means that the account needs only the permissions that checks use.
+      // These 2 options keep ioredis from sending HELLO and CLIENT, so the account needs no permission for those commands.
       protocol: 2,
       disableClientInfo: true,
       maxRetriesPerRequest: 0,
-      // There are no retries, because a failed connection is a result.
+      // There are no retries, because a failed connection is itself a result to report.
       retryStrategy: () => null,
       reconnectOnError: () => false,
     });

@@ -11,8 +11,8 @@ import { classifyStoreError } from './store-outcome.js';
 import { withStoreTimeout } from './with-timeout.js';
 
 /*
- * Monitors Redis during a run. A "sample" is one round trip of small commands. A "canary" is a test key that nobody has a reason to
- * delete, so its disappearance shows that Redis loses data.
+ * Monitors Redis during a run. Each sample is one round trip of small commands. A canary is a test key that nobody has a reason to
+ * delete, so a missing canary shows that Redis loses data.
  */
 
 const MIN_INTERVAL_MS = 100;
@@ -30,12 +30,12 @@ const CANARIES_PER_PREFIX = 2;
 /** Canary keys expire after this time, in case they cannot be deleted. */
 export const CANARY_SECONDS = 600;
 /** A canary key is rewritten long before it expires. */
-const RENEWED_AFTER_MS = (CANARY_SECONDS * 1_000) / 2;
+const CANARY_RENEWAL_MS = (CANARY_SECONDS * 1_000) / 2;
 /** TTL returns this for a missing key. */
 const TTL_OF_MISSING_KEY = -2;
 /** Every nth sample writes a key, because writes may fail or wait while reads work. */
 const SAMPLES_PER_WRITE = 5;
-/** These errors are no failures of Redis: the account lacks a permission or cannot log in, or this machine (the `observer`) failed. */
+/** These errors are not the fault of Redis: a missing permission, a failed login, and a failure of this machine (`observer`). */
 const NOT_FAILURES_OF_REDIS: readonly string[] = ['store-denied', 'store-rejected', 'observer'];
 const NO_REPLY_ERRORS: readonly string[] = ['store-timeout', 'store-refused'];
 
@@ -69,8 +69,8 @@ export class RedisWatch {
   readonly #deniedCommands = new Set<string>();
   readonly #goneAfterMs: number[] = [];
   #canaries: readonly Canary[] = [];
-  /** This key is rewritten often to test writes, so it shows nothing about lost keys. */
-  #scratch: Canary | undefined;
+  /** This key only tests whether writes succeed. It is rewritten often, so it cannot reveal lost keys. */
+  #writeTestKey: Canary | undefined;
   #sampleCount = 0;
   #writesTried = 0;
   #writesRejected = 0;
@@ -99,14 +99,14 @@ export class RedisWatch {
     this.#samplingLoop = this.#keepSampling();
   }
 
-  /** Keeps canary keys under these prefixes from now on. They are written at once, before the first chat writes to the response cache. */
+  /** Starts to keep canary keys under these prefixes. They are written at once, so that they are older than any cached response. */
   keepCanaries(prefixes: readonly string[]): void {
     // A second set of keys would replace the first set, which would then never be deleted.
     if (this.#canaries.length > 0) return;
     const newCanary = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
     this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES_PER_PREFIX }, () => newCanary(prefix)));
     const [firstPrefix] = prefixes;
-    this.#scratch = firstPrefix === undefined ? undefined : newCanary(firstPrefix);
+    this.#writeTestKey = firstPrefix === undefined ? undefined : newCanary(firstPrefix);
     if (prefixes.length > 0) this.#wake.abort();
   }
 
@@ -116,13 +116,13 @@ export class RedisWatch {
     if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
     this.#lastReportMs = this.#elapsedMs();
     const currentInfo = this.#firstInfo === undefined ? undefined : await this.#readInfo();
-    const sorted = this.#latenciesMs.toSorted((a, b) => a - b);
+    const sortedLatenciesMs = this.#latenciesMs.toSorted((a, b) => a - b);
     const hasTrouble = this.#lateReplies.length > 0 || this.#samples.some(hasFailed);
-    // In the stored format, `looks` are the samples, `words` are error messages, and `said` is the output of INFO.
+    // In the stored format, `looks` are the samples, `lost` counts lost connections, `words` are error messages, and `said` is INFO's output.
     return {
       forMs: Math.round(this.#elapsedMs()),
-      replies: sorted.length,
-      medianMs: Math.round(sorted[Math.floor(sorted.length / 2)] ?? 0),
+      replies: sortedLatenciesMs.length,
+      medianMs: Math.round(sortedLatenciesMs[Math.floor(sortedLatenciesMs.length / 2)] ?? 0),
       late: [...this.#lateReplies],
       ...(hasTrouble ? { looks: [...this.#samples] } : {}),
       lost: { times: this.#lostConnections, words: [...this.#connectionErrors] },
@@ -134,7 +134,7 @@ export class RedisWatch {
   }
 
   get canaryKeys(): readonly string[] {
-    return [...this.#canaries, this.#scratch].filter((canary) => canary !== undefined).map(({ key }) => key);
+    return [...this.#canaries, this.#writeTestKey].filter((canary) => canary !== undefined).map(({ key }) => key);
   }
 
   /** Stops sampling and deletes the canary keys. Returns the reason if they could not be deleted. */
@@ -144,7 +144,8 @@ export class RedisWatch {
     this.#stalls.stop();
     await this.#samplingLoop;
     try {
-      if ([...this.#canaries, this.#scratch].every((canary) => canary?.writtenMs === undefined)) return undefined;
+      const hasWrittenNothing = [...this.#canaries, this.#writeTestKey].every((canary) => canary?.writtenMs === undefined);
+      if (hasWrittenNothing) return undefined;
       if (this.#client === undefined || this.#client.status === 'end') this.#client = await this.connect();
       await withStoreTimeout(this.timeoutMs, this.#client.del(...this.canaryKeys), 'deleting the canary keys');
       return undefined;
@@ -162,9 +163,9 @@ export class RedisWatch {
   async #keepSampling(): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const everyMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#elapsedMs() / INTERVAL_DIVISOR));
+      const intervalMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#elapsedMs() / INTERVAL_DIVISOR));
       this.#wake = new AbortController();
-      await sleep(everyMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
+      await sleep(intervalMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
       if (signal.aborted) return;
       this.#sampleCount++;
       const sentMs = this.#elapsedMs();
@@ -184,18 +185,18 @@ export class RedisWatch {
 
   #nextKind(): SampleKind {
     if (this.#canaries.length === 0 || this.#deniedCommands.has('SET')) return 'pings';
-    return this.#dueKeys().toWrite.length > 0 ? 'writes' : 'reads';
+    return this.#keysOfNextSample().toWrite.length > 0 ? 'writes' : 'reads';
   }
 
-  /** Returns the keys that the next sample writes, and those that it looks up. */
-  #dueKeys(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
+  /** Returns the keys that the next sample writes, and the keys that it looks up. */
+  #keysOfNextSample(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
     if (this.#deniedCommands.has('SET')) return { toWrite: [], toFind: [] };
     const [toWrite, toFind] = partition(
       this.#canaries,
-      ({ writtenMs }) => writtenMs === undefined || this.#elapsedMs() - writtenMs > RENEWED_AFTER_MS,
+      ({ writtenMs }) => writtenMs === undefined || this.#elapsedMs() - writtenMs > CANARY_RENEWAL_MS,
     );
-    const isWritesTurn = toWrite.length === 0 && this.#sampleCount % SAMPLES_PER_WRITE === 0;
-    return isWritesTurn && this.#scratch !== undefined ? { toWrite: [this.#scratch], toFind: [] } : { toWrite, toFind };
+    const shouldTestWrite = toWrite.length === 0 && this.#sampleCount % SAMPLES_PER_WRITE === 0;
+    return shouldTestWrite && this.#writeTestKey !== undefined ? { toWrite: [this.#writeTestKey], toFind: [] } : { toWrite, toFind };
   }
 
   /** Records a sample. Missing permissions and failures of this machine do not count as failures of Redis. */
@@ -218,7 +219,7 @@ export class RedisWatch {
 
   /** Makes one round trip, and returns the errors among its replies. @throws if no reply came */
   async #sample(client: Redis): Promise<readonly Error[]> {
-    const { toWrite, toFind } = this.#dueKeys();
+    const { toWrite, toFind } = this.#keysOfNextSample();
     const pipeline = client.pipeline().ping();
     for (const { key } of toWrite) pipeline.set(key, 'canary of aisbf-check', 'EX', CANARY_SECONDS);
     for (const { key } of toFind) pipeline.ttl(key);
@@ -243,6 +244,7 @@ export class RedisWatch {
     return errors;
   }
 
+  /** @param blockedMs the longest stall of this process during the round trip */
   #recordLatency(sentMs: number, tookMs: number, blockedMs: number): void {
     this.#latenciesMs.push(tookMs);
     if (tookMs < MIN_RECORDED_REPLY_MS || this.#lateReplies.length >= MAX_LATE_REPLIES) return;
@@ -252,11 +254,11 @@ export class RedisWatch {
   #recordWrite(canary: Canary, error: Error | undefined): void {
     this.#writesTried++;
     if (error === undefined) {
-      if (canary !== this.#scratch) this.#canariesWritten++;
+      if (canary !== this.#writeTestKey) this.#canariesWritten++;
       canary.writtenMs = this.#elapsedMs();
       return;
     }
-    if (canary !== this.#scratch) canary.writtenMs = undefined;
+    if (canary !== this.#writeTestKey) canary.writtenMs = undefined;
     if (this.#recordRejection(error, 'SET')) this.#writesRejected++;
   }
 
@@ -269,7 +271,7 @@ export class RedisWatch {
     canary.writtenMs = undefined;
   }
 
-  /** Records an error reply. Returns false if the account merely lacks the permission, which says nothing about Redis. */
+  /** Records an error reply. Returns true if Redis rejected the command, and false if the account merely lacks the permission. */
   #recordRejection(error: Error, command: string): boolean {
     if (classifyStoreError(error) === 'store-denied') {
       this.#deniedCommands.add(command);

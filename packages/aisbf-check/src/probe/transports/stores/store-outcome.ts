@@ -50,10 +50,10 @@ const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
 };
 
 /**
- * Errors of MySQL and MariaDB are matched by number, because their names differ and mysql2 knows only some. `store-rejected` is a failed
- * login, and `store-denied` a missing permission. A plain connection to an account with `REQUIRE SSL` gets 1045, like a wrong password.
+ * Maps the error numbers of MySQL and MariaDB. The 2 servers name their errors differently, and mysql2 knows only some of the names.
  */
 const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorClass>([
+  // The login failed. A connection without TLS to an account with `REQUIRE SSL` also gets 1045.
   [1045, 'store-rejected'],
   [1130, 'store-rejected'],
   [1698, 'store-rejected'],
@@ -62,6 +62,7 @@ const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorCl
   [3118, 'store-rejected'],
   [3955, 'store-rejected'],
   [4151, 'store-rejected'],
+  // The account lacks a permission.
   [1044, 'store-denied'],
   [1142, 'store-denied'],
   [1143, 'store-denied'],
@@ -114,7 +115,7 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
   const message = thrown instanceof Error ? thrown.message : '';
   const byMessage = CLASS_OF_MESSAGE.find(([pattern]) => pattern.test(message))?.[1];
   if (codes.some((code) => TLS_CODE.test(code))) return 'store-tls';
-  const byCode = codes.map((code) => CLASS_OF_CODE[code]).find((known) => known !== undefined);
+  const byCode = codes.map((code) => CLASS_OF_CODE[code]).find((errorClass) => errorClass !== undefined);
   return byMessage ?? byCode ?? 'store-error';
 }
 
@@ -130,7 +131,7 @@ export const outcomeOfStoreError = (thrown: unknown, setting: string): Outcome =
   kind: 'unanswered',
   class: classifyStoreError(thrown),
   message: describeThrown(thrown),
-  // Only MySQL's error numbers are recorded. Those of the operating system are negative.
+  // Only MySQL's error numbers are recorded. The operating system's error numbers are negative.
   ...(errnoOf(thrown) > 0 ? { errorNumber: errnoOf(thrown) } : {}),
   setting,
 });

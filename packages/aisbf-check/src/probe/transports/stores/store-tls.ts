@@ -30,7 +30,7 @@ async function readTlsFiles(tls: Tls): Promise<TlsFiles> {
   }
 }
 
-/** Returns the TLS options for ioredis. The certificate's name is also checked for an IP address, which is not sent as SNI. */
+/** Returns the TLS options for ioredis. An IP address is not sent as the server name (SNI), but the certificate must still match it. */
 export async function redisTls(tls: Tls, { host }: Address): Promise<ConnectionOptions> {
   const name = tls.serverName ?? host;
   const sniName = sentServerName(name);

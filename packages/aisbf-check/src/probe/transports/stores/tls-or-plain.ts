@@ -24,8 +24,8 @@ async function emitsInTime(
 }
 
 /**
- * Tests whether a server completes a TLS handshake. A server that requires TLS closes a plain connection silently, just like one that is
- * shutting down. No data is sent, so the certificate need not be verified.
+ * Tests whether a server completes a TLS handshake. A closed plain connection does not show that the server requires TLS, because the
+ * server may be shutting down. No data is sent, so the certificate need not be verified.
  */
 export const speaksTls = (to: Address, withinMs: number): Promise<boolean> =>
   emitsInTime(connectTls({ ...to, rejectUnauthorized: false }), 'secureConnect', withinMs);
@@ -33,7 +33,7 @@ export const speaksTls = (to: Address, withinMs: number): Promise<boolean> =>
 /** A Redis reply begins with + or -, as in `+PONG` and `-NOAUTH`. */
 const isReply = (data: unknown): boolean => Buffer.isBuffer(data) && /^[+-]/.test(data.toString('latin1', 0, 1));
 
-/** Tests whether Redis replies without TLS. A TLS client cannot tell: a plain Redis takes the handshake for an unfinished command, and waits. */
+/** Tests whether Redis replies without TLS. A TLS client only times out at such a server, which mistakes the handshake for a partial command. */
 export function speaksPlainRedis(to: Address, withinMs: number): Promise<boolean> {
   const socket = connectPlain(to, () => socket.write('PING\r\n'));
   return emitsInTime(socket, 'data', withinMs, isReply);
